@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -47,23 +48,29 @@ final class MigrationRun {
   }
 
   static World of(long seed) {
+    return of(seed, MigrationRun::migrateAndReturn);
+  }
+
+  /** The switch is killed while its alarm is delayed, and the clients stay where they are. */
+  static World withLateAlarm(long seed) {
+    return of(seed, MigrationRun::killSwitchBeforeItsAlarm);
+  }
+
+  private static World of(long seed, Consumer<MigrationRun> operator) {
     var world = new World(seed);
     // Threads hand over to each other all the time, which is cheapest among virtual ones.
-    CompletableFuture.runAsync(() -> new MigrationRun(world).run(), Thread::startVirtualThread)
+    CompletableFuture.runAsync(
+            () -> new MigrationRun(world).run(operator), Thread::startVirtualThread)
         .join();
     return world;
   }
 
-  private void run() {
+  private void run(Consumer<MigrationRun> operator) {
     try {
       source.start();
       clients.start();
       world.pass(world.upTo(10_000).plusSeconds(5));
-      strikeLater();
-      if (migrate() && !isMisrestored && world.oneIn(2)) {
-        world.pass(world.upTo(5_000).plusSeconds(6));
-        world.reached.count(migrate() ? "switched back" : "stayed");
-      }
+      operator.accept(this);
       judge();
     } finally {
       clients.kill();
@@ -73,6 +80,29 @@ final class MigrationRun {
       world.pass(TIMEOUT);
       world.require(tools.stream().allMatch(ToolProcess::hasExited), "the tool ignores a signal");
     }
+  }
+
+  private void migrateAndReturn() {
+    strikeLater();
+    if (migrate() && !isMisrestored && world.oneIn(2)) {
+      world.pass(world.upTo(5_000).plusSeconds(6));
+      world.reached.count(migrate() ? "switched back" : "stayed");
+    }
+  }
+
+  private void killSwitchBeforeItsAlarm() {
+    target.start();
+    world.pass(Duration.ofSeconds(10));
+    ToolProcess tool = launch(true);
+    world.delaysAlarm = () -> tool.hasSaid("Blocking writes");
+    var _ = world.within(TIMEOUT, () -> world.reached.counts().containsKey("late alarm"));
+    tool.kill();
+    world.pass(TIMEOUT);
+    source.deliverLateRequests();
+    world.pass(Duration.ofSeconds(1));
+    world.require(
+        !ask(source, store -> store.maintenance().status(LOCAL)).orElseThrow().alarms().isEmpty(),
+        "the late alarm was not raised");
   }
 
   /** Returns whether the tool has switched. */

@@ -41,9 +41,7 @@ final class MigrationRunTest {
   @Test
   @Tag("slow")
   void alarmThatOutlivesAKilledSwitchCanBeDisarmed() {
-    assertThat(passed(1344070034527742L).reached.counts())
-        .as("if this seed no longer delays the alarm, choose another that does")
-        .containsKey("late alarm");
+    assertThat(passed(1, MigrationRun.withLateAlarm(1)).reached.counts()).containsKey("late alarm");
   }
 
   @Test
@@ -59,7 +57,10 @@ final class MigrationRunTest {
   }
 
   private static World passed(long seed) {
-    World world = MigrationRun.of(seed);
+    return passed(seed, MigrationRun.of(seed));
+  }
+
+  private static World passed(long seed, World world) {
     assertThat(world.violations)
         .as(() -> String.join("\n", world.transcript) + "\n-Dcairn.seed=" + seed)
         .isEmpty();

@@ -95,6 +95,7 @@ final class SimulatedClient {
           }
         };
     if (isKilled.getAsBoolean()
+        || (method.equals("alarm") && world.delaysAlarm.getAsBoolean())
         || (world.isStormy && world.oneIn(method.equals("txn") ? 40 : 400))) {
       if (!isKilled.getAsBoolean()) {
         world.reached.count("late " + method);

@@ -26,6 +26,9 @@ final class World {
   /** Whether faults are injected. */
   boolean isStormy;
 
+  /** Whether the next request about an alarm is delivered late, whatever the dice say. */
+  BooleanSupplier delaysAlarm = () -> false;
+
   World(long seed) {
     dice = new SplitMixRng(seed);
     // Frequent heartbeats would take most of the processor time.
