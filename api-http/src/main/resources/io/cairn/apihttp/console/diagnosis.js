@@ -203,6 +203,8 @@ function ofRunning(member, state) {
   const {name, status, metrics, load, about} = member;
   const used = status ? quotaUsed(status) : null;
   const index = metrics?.indexBytes / metrics?.indexLimit;
+  // The lack of a leader or a majority is a problem of its own, and explains why a member cannot serve.
+  const checks = Object.entries(about?.checks ?? {}).filter(([check]) => !leadership(state) || check !== 'linearizable_read');
   return [
     used >= QUOTA_WARNING && !isFull(own) && {
       tone: 'warning',
@@ -238,7 +240,7 @@ function ofRunning(member, state) {
       title: `${name} is running out of file descriptors`,
       remedy: 'New clients will have to wait. Raise the limit of open files, or close unused connections.',
     },
-    ...Object.entries(about?.checks ?? {}).flatMap(([check, problems]) => problems.map((problem) =>
+    ...checks.flatMap(([check, problems]) => problems.map((problem) =>
       ({tone: toneOf([problem]), title: `${check} on ${name}: ${problem.what}`, remedy: problem.remedy}))),
   ];
 }
