@@ -28,6 +28,7 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
   private static final String LOG_LANE = "log";
   private static final String SYNC_LANES = "log-sync";
   private static final String CONSENSUS_LANE = "raft";
+  private static final String APPLY_LANE = "apply";
 
   /** The wall-clock time at which the simulation begins. */
   public static final long WALL_ORIGIN_MILLIS = 1_700_000_000_000L;
@@ -73,6 +74,7 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
   private final boolean waitsForLog;
 
   private long logBusyUntilNanos;
+  private long applyStalledUntilNanos;
   private final List<Runnable> whenOver = new ArrayList<>();
 
   // The clock's reading when it was last adjusted. The clock advances from this value at the
@@ -135,6 +137,11 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
   /** Pauses the process until the given time. Its clock keeps running. */
   public void pauseUntil(long nanos) {
     pausedUntilNanos = Math.max(pausedUntilNanos, nanos);
+  }
+
+  /** Keeps the apply lane from running until the given time. */
+  public void stallApplying(long untilNanos) {
+    applyStalledUntilNanos = untilNanos;
   }
 
   /** Changes the properties of the machine while the process runs. */
@@ -290,6 +297,9 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
     private long waitsUntilNanos() {
       Task next = tasks.peek();
       long until = next == null ? pausedUntilNanos : Math.max(pausedUntilNanos, next.dueNanos());
+      if (applyStalledUntilNanos > until && laneName.equals(APPLY_LANE)) {
+        return applyStalledUntilNanos;
+      }
       return waitsForLog && isConsensus ? Math.max(until, logBusyUntilNanos) : until;
     }
 

@@ -147,6 +147,8 @@ public sealed interface Fault {
       ONE_LINK,
       /** Its syncs hang. */
       STALLED,
+      /** It applies nothing, as when a read of its engine hangs. */
+      STUCK,
       /** Its process is killed. */
       KILLED
     }

@@ -74,6 +74,7 @@ final class SickMembers {
             .health(new SimulatedDisk.Health(300_000, (ILLNESS - 2) * electionNanos, 1000, 0, 0));
         after(1, () -> member.disk().health(SimulatedDisk.Health.GOOD));
       }
+      case STUCK -> member.life().stallApplying(queue.now() + ILLNESS * electionNanos);
       case KILLED -> member.crash(false);
     }
     if (member.isUp()) {
