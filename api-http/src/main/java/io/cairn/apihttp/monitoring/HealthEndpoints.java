@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,7 @@ public final class HealthEndpoints {
   private static final String LINEARIZABLE_READ = "linearizable_read";
   private static final String NOT_SERVING = "the member cannot serve; its log says why";
   private static final String NO_LEADER = "RAFT NO LEADER";
+  private static final long RECHECK_NANOS = 100_000_000;
 
   private final Startup startup;
   private final PluginRegistry plugins;
@@ -129,15 +131,17 @@ public final class HealthEndpoints {
       String path, Map<String, Check> checks, boolean verbose, HttpResponder response) {
     Map<String, CompletableFuture<@Nullable String>> running = new LinkedHashMap<>();
     GatewayServices services = startup.services();
-    if (services != null
-        && !services.store().isServing()
-        && checks.containsKey(LINEARIZABLE_READ)) {
+    var results = new CompletableFuture<Map<String, CompletableFuture<@Nullable String>>>();
+    response.when(results, each -> report(path, each, verbose, response));
+    if (services != null && checks.containsKey(LINEARIZABLE_READ)) {
       // The other checks may hang on the disk.
-      report(
-          path,
+      completeIfSick(
+          results,
           Map.of(LINEARIZABLE_READ, done(NOT_SERVING).toCompletableFuture()),
-          verbose,
+          services.store(),
           response);
+    }
+    if (results.isDone()) {
       return;
     }
     String whileStarting = path.startsWith("/livez") ? null : STARTING;
@@ -148,7 +152,19 @@ public final class HealthEndpoints {
                 .toCompletableFuture()));
     response.when(
         CompletableFuture.allOf(running.values().toArray(CompletableFuture[]::new)),
-        _ -> report(path, running, verbose, response));
+        _ -> results.complete(running));
+  }
+
+  /** A balancer sends no second probe while its first one waits, so that one must tell it. */
+  private static <T extends @Nullable Object> void completeIfSick(
+      CompletableFuture<T> probe, T verdict, StoreService store, HttpResponder response) {
+    if (store.isServing()) {
+      Future<?> next =
+          response.schedule(() -> completeIfSick(probe, verdict, store, response), RECHECK_NANOS);
+      var _ = probe.whenComplete((_, _) -> next.cancel(false));
+    } else {
+      probe.complete(verdict);
+    }
   }
 
   private void report(
@@ -207,8 +223,12 @@ public final class HealthEndpoints {
               if (!serializable && status.leader() == 0) {
                 return done(NO_LEADER);
               }
-              return read(store, serializable)
-                  .thenApply(failure -> failure == null ? null : "RANGE ERROR:" + failure);
+              CompletableFuture<@Nullable String> read =
+                  read(store, serializable).toCompletableFuture();
+              if (!serializable) {
+                completeIfSick(read, NOT_SERVING, store, response);
+              }
+              return read.thenApply(failure -> failure == null ? null : "RANGE ERROR:" + failure);
             })
             .exceptionally(failure -> "RANGE ERROR:" + GatewayServices.textOf(failure));
     response.when(verdict, reason -> respond(reason, response));

@@ -69,6 +69,7 @@ final class SickMemberIT {
               cluster.without(sick).stream().map(ClusterMember::name).toList(),
               new Link.Rule.Silent());
 
+      assertThat(get(sick, "/readyz")).as("a probe in flight").contains("cannot serve");
       assertThat(health.next().getStatus()).isEqualTo(ServingStatus.NOT_SERVING);
       assertThatThrownBy(() -> resuming.next(Cluster.PATIENCE))
           .hasMessageContaining("UNAVAILABLE: cairn:");
