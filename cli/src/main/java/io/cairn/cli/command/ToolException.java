@@ -6,7 +6,7 @@ import io.cairn.spi.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
 /** Thrown when a tool fails. The message is a single line that gives the cause and the remedy. */
-public final class ToolException extends Exception {
+public class ToolException extends Exception {
   /** The exit code for an unknown output format. */
   static final int FORMAT = 4;
 

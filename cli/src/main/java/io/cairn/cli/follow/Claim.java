@@ -49,8 +49,12 @@ final class Claim {
     return predecessor != NONE;
   }
 
+  boolean isOwn() throws InterruptedException {
+    return owner() == self;
+  }
+
   void take() throws ToolException, InterruptedException {
-    if (owner() != self) {
+    if (!isOwn()) {
       // A service manager restarts a follower that a switch has displaced.
       if (Mark.SWITCHING.isSetExcept(target, self)) {
         throw new StepFailure("another 'cairnutl follow' is switching to the target");
@@ -97,7 +101,7 @@ final class Claim {
   void release() throws ToolException, InterruptedException {
     check();
     isReleased = true;
-    if (owner() == self) {
+    if (isOwn()) {
       target.revoke(List.of(LEASE));
     }
     // While this mark lasts, no other run can have taken over and lifted the fence.

@@ -96,7 +96,7 @@ final class Copy {
     try {
       if (hasSwitched) {
         target.revoke(target.marks());
-      } else {
+      } else if (!target.alarms().contains(Fence.quarantining(target))) {
         claim.leave(writes.isSettled());
       }
     } catch (StepFailure | InterruptedException e) {

@@ -2,41 +2,68 @@
 package io.cairn.cli.follow;
 
 import io.cairn.cli.command.ToolException;
+import java.util.List;
+import java.util.Map;
 
-/** The errors after which the target must be restored again. */
-final class Divergence {
+/** An error after which the target must be restored again. */
+final class Divergence extends ToolException {
+  private static final long serialVersionUID = 1L;
   private static final String CAUSES =
       "a client has written to the target, or a lease has expired there";
 
-  private Divergence() {}
+  private final boolean suggestsForeignWrite;
 
-  static ToolException foreignWrite(long revision) {
-    return of("revision %d of the target is not the source's: %s".formatted(revision, CAUSES));
+  private Divergence(String cause, boolean suggestsForeignWrite) {
+    super(
+        cause
+            + ". The source's data is unchanged. If the clients use the source, save what they have"
+            + " written to the target, and restore it from a new backup. If they have moved, a"
+            + " restore would discard their writes: keep the target, and leave the source stopped");
+    this.suggestsForeignWrite = suggestsForeignWrite;
   }
 
-  static ToolException ahead(long target, long source) {
-    return of(
+  static Divergence foreignWrite(long revision) {
+    return new Divergence(
+        "revision %d of the target is not the source's: %s".formatted(revision, CAUSES), true);
+  }
+
+  static Divergence blocked() {
+    return new Divergence(
+        "an earlier run has blocked the target with a CORRUPT alarm: " + CAUSES, true);
+  }
+
+  static Divergence ahead(long target, long source) {
+    return new Divergence(
         "the target is at revision %d, ahead of the source at %d. Unless --from and --to are swapped, it was restored with --bump-revision, %s"
-            .formatted(target, source, CAUSES));
+            .formatted(target, source, CAUSES),
+        true);
   }
 
-  static ToolException unequal(String what, long revision) {
-    return of(
+  static Divergence unequal(String what, long revision) {
+    return new Divergence(
         "the %s differ at revision %d: the target is not a copy of the source, %s"
-            .formatted(what, revision, CAUSES));
+            .formatted(what, revision, CAUSES),
+        true);
   }
 
-  static ToolException compacted(long revision) {
+  static Divergence hashes(long revision, Map<Long, List<String>> membersByHash) {
+    return new Divergence(
+        "the hashes differ at revision %d: %s. If members of one cluster disagree, repair it first. Otherwise %s"
+            .formatted(revision, membersByHash, CAUSES),
+        true);
+  }
+
+  static Divergence compacted(long revision) {
     return of(
         "the source has compacted its history past revision %d, so the changes that the target lacks are gone"
             .formatted(revision));
   }
 
-  static ToolException of(String cause) {
-    return new ToolException(
-        cause
-            + ". The source's data is unchanged. If no client uses the target, restore it from a"
-            + " new backup. If clients have moved there, a restore would discard their writes: keep"
-            + " the target, and leave the source stopped");
+  static Divergence of(String cause) {
+    return new Divergence(cause, false);
+  }
+
+  boolean suggestsForeignWrite() {
+    return suggestsForeignWrite;
   }
 }

@@ -48,6 +48,13 @@ final class Fence {
         && ((alarm.memberId() ^ successor.clusterId()) & CLUSTER_BITS) == 0;
   }
 
+  /**
+   * The fence of a copy that has diverged. It hands over to no other cluster, so no run lifts it.
+   */
+  static Alarm quarantining(Side copy) {
+    return new Alarm((copy.clusterId() & CLUSTER_BITS) | SIGNATURE, Alarm.Kind.CORRUPT);
+  }
+
   /** Takes over the fence of an unfinished switch. */
   void adopt(Alarm alarm) {
     if (alarms.add(alarm)) {

@@ -4,6 +4,7 @@ package io.cairn.cli.follow;
 /** Something that will not come along, cannot work, or is unknown. */
 sealed interface Finding {
   String ABSENT_MEMBERS = "absent-members";
+  String KNOWN_URLS = "known-urls";
   String V2_KEYS = "v2-keys";
   String PASSWORDS = "passwords";
   String PASSWORD_OF = "password:";

@@ -61,8 +61,8 @@ public final class FollowCommand implements Command {
             SharedOptions.text(
                 ACCEPT,
                 "RISKS",
-                "Switch despite these findings, comma-separated: absent-members, v2-keys,"
-                    + " password:USER, or passwords, which skips their comparison."))
+                "Go on despite these findings, comma-separated: absent-members, known-urls,"
+                    + " v2-keys, password:USER, or passwords, which skips their comparison."))
         .addOption(
             SharedOptions.flag(
                 SWITCH,
@@ -148,7 +148,8 @@ public final class FollowCommand implements Command {
   }
 
   private static Set<String> accepted(ParseResult arguments) throws ToolException {
-    List<String> known = List.of(Finding.ABSENT_MEMBERS, Finding.PASSWORDS, Finding.V2_KEYS);
+    List<String> known =
+        List.of(Finding.ABSENT_MEMBERS, Finding.KNOWN_URLS, Finding.PASSWORDS, Finding.V2_KEYS);
     Set<String> words = new TreeSet<>();
     // Each refusal names an option to add, so all occurrences count.
     for (String list : arguments.commandSpec().findOption(ACCEPT).originalStringValues()) {

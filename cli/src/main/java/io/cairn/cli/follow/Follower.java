@@ -81,6 +81,11 @@ public final class Follower {
         follow(tasks);
       }
       switched = switchOver(tasks);
+    } catch (Divergence e) {
+      if (e.suggestsForeignWrite()) {
+        new Quarantine(source.cluster(), target.cluster(), copy.claim, retries, out).impose();
+      }
+      throw e;
     } finally {
       boolean hasSwitched = switched != null;
       Tasks.uninterrupted(retries, () -> copy.leave(hasSwitched));
@@ -116,7 +121,7 @@ public final class Follower {
     tasks.run(() -> {
       inquiry.count();
       pairing.requireCopy(source.serving().getFirst(), target.serving().getFirst());
-      pairing.liftTargetFence(out);
+      pairing.liftTargetFence(settings.accepted().contains(Finding.KNOWN_URLS), out);
       var _ = inquiry.sampleHashes();
     });
     tasks.repeat(source.checkSilentUrls());
@@ -281,6 +286,7 @@ public final class Follower {
   private void act(Phase.Evidence seen, Duration waited) throws ToolException {
     switch (phase.decide(seen, settings.accepted(), waited)) {
       case Phase.Fail(var message) -> throw new ToolException(message);
+      case Phase.Diverge(var revision) -> throw Divergence.foreignWrite(revision);
       case Phase.Stay(var reasons) ->
           report(phase == Phase.FOLLOWING ? "check before the switch" : "waiting", reasons);
       case Phase.Enter(var next, var caveats) -> {

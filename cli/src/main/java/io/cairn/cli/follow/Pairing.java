@@ -6,7 +6,7 @@ import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.RangeResult;
 import java.io.PrintStream;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The checks that keep the command from writing to a cluster that is in use. */
 record Pairing(Side source, Side target, Claim claim, Fence fence) {
@@ -48,6 +48,9 @@ record Pairing(Side source, Side target, Claim claim, Fence fence) {
     }
     var _ = requireNotAhead();
     List<Alarm> targetAlarms = target.alarms();
+    if (targetAlarms.contains(Fence.quarantining(target))) {
+      throw Divergence.blocked();
+    }
     for (Alarm alarm : targetAlarms) {
       if (!Fence.handsOverTo(source, alarm)) {
         throw new ToolException(
@@ -89,11 +92,23 @@ record Pairing(Side source, Side target, Claim claim, Fence fence) {
    * Makes a former source writable for the way back. It would revoke an expired lease at once, and
    * so create a revision.
    */
-  void liftTargetFence(PrintStream out) throws ToolException, InterruptedException {
+  void liftTargetFence(boolean acceptsKnownUrls, PrintStream out)
+      throws ToolException, InterruptedException {
     List<Alarm> fences =
         target.alarms().stream().filter(alarm -> Fence.handsOverTo(source, alarm)).toList();
     if (fences.isEmpty()) {
       return;
+    }
+    List<String> urls =
+        target.members().stream().flatMap(member -> member.clientUrls().stream()).toList();
+    List<String> known =
+        Plan.findPrivate(
+            source.members(),
+            Stream.concat(urls.stream(), target.access().urls().stream()).toList());
+    if (!known.isEmpty() && !acceptsKnownUrls) {
+      throw new ToolException(
+          "the target listens at %s, which a migration's plan gave to the source. Clients that refresh their member list may have learnt that, and would write to both clusters. Restart the target on ports that neither cluster has advertised. If no client can know these, add %s=%s"
+              .formatted(String.join(", ", known), FollowCommand.ACCEPT, Finding.KNOWN_URLS));
     }
     if (target.describe(target.leases()).stream().anyMatch(lease -> lease.ttlSeconds() <= 0)) {
       throw new StepFailure(
@@ -102,9 +117,7 @@ record Pairing(Side source, Side target, Claim claim, Fence fence) {
     out.printf(
         "Disarming the alarm with which a switch has blocked the target. No client may use its"
             + " URLs, %s.%n",
-        target.members().stream()
-            .flatMap(member -> member.clientUrls().stream())
-            .collect(Collectors.joining(", ")));
+        String.join(", ", urls));
     target.disarm(fences);
     claim.take();
   }

@@ -50,6 +50,9 @@ enum Phase {
 
   record Fail(String message) implements Decision {}
 
+  /** The target has a revision that the source lacks. */
+  record Diverge(long revision) implements Decision {}
+
   /**
    * Decides what follows from one round of evidence.
    *
@@ -125,8 +128,7 @@ enum Phase {
   private static Optional<Decision> unequal(Evidence seen) {
     for (Census.Serving member : seen.target().serving()) {
       if (member.revision() != seen.proven().revision()) {
-        return Optional.of(
-            new Fail(String.valueOf(Divergence.foreignWrite(member.revision()).getMessage())));
+        return Optional.of(new Diverge(member.revision()));
       }
       if (member.refusesWrites()) {
         return Optional.of(

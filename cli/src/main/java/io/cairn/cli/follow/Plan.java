@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -84,6 +85,26 @@ record Plan(List<Successor> members) {
     return new Plan(successors);
   }
 
+  /**
+   * Returns the addresses among {@code urls} at which one of {@code members} has served as a
+   * target. A member keeps its peer port, which is the next after its private one.
+   */
+  static List<String> findPrivate(List<Member> members, List<String> urls) {
+    Set<String> former = new TreeSet<>();
+    for (Member member : members) {
+      for (Endpoint peer : parse(member.peerUrls().stream())) {
+        endpoints(member).forEach(own -> former.add(own.host() + ":" + (peer.port() - 1)));
+      }
+      parse(member.clientUrls().stream())
+          .forEach(url -> former.remove(url.host() + ":" + url.port()));
+    }
+    return urls.stream()
+        .map(url -> url.replaceFirst("^https?://", ""))
+        .filter(former::contains)
+        .distinct()
+        .toList();
+  }
+
   /** Creates {@code directory}, with a directory for each member. */
   void write(Path directory) throws IOException {
     String cluster =
@@ -130,8 +151,11 @@ record Plan(List<Successor> members) {
   }
 
   private static List<Endpoint> endpoints(Member member) {
-    return Stream.concat(member.clientUrls().stream(), member.peerUrls().stream())
-        .filter(url -> url.startsWith("http"))
+    return parse(Stream.concat(member.clientUrls().stream(), member.peerUrls().stream()));
+  }
+
+  private static List<Endpoint> parse(Stream<String> urls) {
+    return urls.filter(url -> url.startsWith("http") && !url.endsWith(":0"))
         .map(url -> Endpoint.parse(url, false))
         .toList();
   }

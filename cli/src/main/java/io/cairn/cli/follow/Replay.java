@@ -201,11 +201,7 @@ final class Replay implements AutoCloseable {
           guards.add(window.get(i - 1).applied());
         }
         requests.add(
-            writes.send(
-                window.get(i),
-                guards,
-                window.get(i).changes().stream().map(Revision::operation).toList(),
-                oldestRevision));
+            writes.send(window.get(i), guards, window.get(i).operations(), oldestRevision));
       }
     }
     confirm(target.awaitAll(requests));

@@ -26,6 +26,10 @@ record Revision(long number, List<KeyValue> changes) {
         : new DeleteRequest(KeyRange.single(change.key()), false);
   }
 
+  List<Operation> operations() {
+    return changes.stream().map(Revision::operation).toList();
+  }
+
   Stream<KeyValue> puts() {
     return changes.stream().filter(Revision::isPut);
   }

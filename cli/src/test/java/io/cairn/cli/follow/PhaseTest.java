@@ -34,7 +34,10 @@ final class PhaseTest {
           new Row(Phase.FENCED, SILENT, OPEN, Phase.Fail.class),
           new Row(Phase.FENCED, BLOCKED, BLOCKED, Phase.Fail.class),
           new Row(
-              Phase.FENCED, BLOCKED, new Census.Serving("b", 2, LAST + 1, false), Phase.Fail.class),
+              Phase.FENCED,
+              BLOCKED,
+              new Census.Serving("b", 2, LAST + 1, false),
+              Phase.Diverge.class),
           new Row(Phase.SWITCHED, BLOCKED, OPEN, Phase.Stay.class),
           new Row(Phase.SWITCHED, SILENT, OPEN, Phase.Stay.class),
           new Row(Phase.SWITCHED, OPEN, OPEN, Phase.Fail.class),

@@ -66,6 +66,11 @@ public final class SimulatedServer implements MemberHost {
     /** Called before consensus starts. {@code joins} tells whether peers have supplied the id. */
     void opened(Kernel kernel, boolean joins);
 
+    /** The URL that the member advertises to clients. */
+    default String clientUrl(String name) {
+      return "http://" + name + ":2379";
+    }
+
     /** Called when consensus has accepted the state of the engine. */
     default void connected() {}
 
@@ -262,7 +267,7 @@ public final class SimulatedServer implements MemberHost {
         new KernelOptions.Watch(knobs.progressMillis(), knobs.fragmentBytes()),
         new KernelOptions.Cluster(
             name,
-            List.of("http://" + name + ":2379"),
+            List.of(owner.clientUrl(name)),
             false,
             3,
             rng.below(4) != 0,

@@ -56,17 +56,26 @@ final class Clients {
 
   private final Map<Bytes, Hold> holds = new TreeMap<>();
   private Cluster home;
+
+  /** The member list as the writer has last seen it. It writes to whatever listens there. */
+  private List<String> known;
+
   private long counter;
   private long acquisitions;
 
   Clients(World world, Cluster home) {
     this.world = world;
     this.home = home;
+    known = home.urls();
     host = new SimulatedHost(world);
   }
 
   void start() {
     repeat(this::write);
+    repeat(() -> {
+      host.sleep(world.upTo(120_000));
+      world.after(Duration.ZERO, this::refresh);
+    });
     for (int i = 0; i < 2 * LOCKS; i++) {
       Bytes lock = Bytes.utf8("lock" + i % LOCKS);
       repeat(() -> contend(lock));
@@ -94,6 +103,19 @@ final class Clients {
   void moveTo(Cluster cluster) {
     world.note("the clients move");
     home = cluster;
+    known = cluster.urls();
+  }
+
+  /** Reads the member list through a known URL, as the Go client does with AutoSyncInterval. */
+  void refresh() {
+    var _ =
+        findListener()
+            .call(store -> store.cluster().list(LOCAL, false))
+            .thenAccept(list ->
+                known =
+                    list.members().stream()
+                        .flatMap(member -> member.clientUrls().stream())
+                        .toList());
   }
 
   long acquisitions() {
@@ -115,6 +137,15 @@ final class Clients {
     return store.kv().range(LOCAL, RangeRequest.of(KeyRange.ALL));
   }
 
+  /** A client that reaches nobody is restarted with the configured URLs. */
+  private Server findListener() {
+    List<Server> listening =
+        world.servers.stream()
+            .filter(server -> server.runs() && known.contains(server.url()))
+            .toList();
+    return world.pick(listening.isEmpty() ? home.servers : listening);
+  }
+
   private void write() throws InterruptedException {
     host.sleep(world.upTo(world.oneIn(3) ? 1_500 : 5));
     Bytes value = Bytes.utf8("k" + ++counter);
@@ -126,7 +157,7 @@ final class Clients {
     Bytes before = present.remove(key);
     var outcome =
         send(
-            home,
+            findListener(),
             store -> store.kv().txn(LOCAL, new TxnRequest(List.of(), List.of(change), List.of())));
     if (outcome.state() == Future.State.SUCCESS) {
       if (deletes) {
@@ -195,17 +226,16 @@ final class Clients {
 
   private <T> Optional<T> attempt(Cluster at, Function<StoreService, CompletionStage<T>> request)
       throws InterruptedException {
-    CompletableFuture<T> outcome = send(at, request);
+    CompletableFuture<T> outcome = send(world.pick(at.servers), request);
     return outcome.state() == Future.State.SUCCESS
         ? Optional.of(outcome.resultNow())
         : Optional.empty();
   }
 
   private <T> CompletableFuture<T> send(
-      Cluster at, Function<StoreService, CompletionStage<T>> request) throws InterruptedException {
+      Server at, Function<StoreService, CompletionStage<T>> request) throws InterruptedException {
     var outcome = new CompletableFuture<T>();
-    world.after(
-        Duration.ZERO, () -> StoreFutures.relay(world.pick(at.servers).call(request), outcome));
+    world.after(Duration.ZERO, () -> StoreFutures.relay(at.call(request), outcome));
     var _ = host.await(outcome, TIMEOUT);
     return outcome;
   }

@@ -29,6 +29,16 @@ final class Cluster {
             .toList();
   }
 
+  List<String> urls() {
+    return servers.stream().map(Server::url).toList();
+  }
+
+  void moveTo(List<String> urls) {
+    for (int i = 0; i < urls.size(); i++) {
+      servers.get(i).moveTo(urls.get(i));
+    }
+  }
+
   void start() {
     servers.forEach(Server::start);
   }

@@ -85,9 +85,34 @@ final class MigrationRun {
   private void migrateAndReturn() {
     strikeLater();
     if (migrate() && !isMisrestored && world.oneIn(2)) {
-      world.pass(world.upTo(5_000).plusSeconds(6));
+      prepareWayBack();
       world.reached.count(migrate() ? "switched back" : "stayed");
     }
+  }
+
+  /**
+   * The members take over the public URLs one by one, so a client learns some private ones. The
+   * operator tries those for the way back, before taking new ones.
+   */
+  private void prepareWayBack() {
+    List<String> publicUrls = target.urls();
+    target.moveTo(source.urls());
+    world.pass(Duration.ofSeconds(6));
+    for (int i = 0; i < publicUrls.size(); i++) {
+      clients.refresh();
+      world.pass(world.upTo(500));
+      source.servers.get(i).moveTo(publicUrls.get(i));
+      source.servers.get(i).start();
+      world.pass(world.upTo(2_000).plusSeconds(2));
+    }
+    target.start();
+    ToolProcess tool = launch(false);
+    var _ = world.within(TIMEOUT, tool::hasExited);
+    if (tool.hasSaid("neither cluster has advertised")) {
+      world.reached.count("known URLs refused");
+    }
+    tool.kill();
+    target.moveTo(publicUrls.stream().map(url -> url.replace(":2379", ":22379")).toList());
   }
 
   private void killSwitchBeforeItsAlarm() {

@@ -28,6 +28,7 @@ final class MigrationRunTest {
             Set.of(
                 "switched",
                 "switched back",
+                "known URLs refused",
                 "source lost",
                 "unfit target refused",
                 "late request"));

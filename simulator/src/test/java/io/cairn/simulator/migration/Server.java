@@ -48,18 +48,32 @@ final class Server implements SimulatedServer.Owner {
   private @Nullable Running running;
   private @Nullable Kernel kernel;
   private boolean isServing;
+  private String url;
 
   /** The member's {@code --initial-cluster} has the numbers from {@code first} to {@code last}. */
   Server(World world, int number, int first, int last) {
     this.world = world;
     this.number = number;
+    url = "http://m" + number + ":2379";
+    world.servers.add(this);
     IntStream.rangeClosed(first, last)
         .forEach(each -> founders.put("m" + each, List.of(SimulatedNetwork.urlOf(each))));
     volume = new SimulatedDirectory("m" + number, world.queue, Storage.model(), world.newRng());
   }
 
   String url() {
-    return "http://m" + number + ":2379";
+    return url;
+  }
+
+  /** Stops the member, so that it serves at another URL after its next start. */
+  void moveTo(String next) {
+    stop();
+    url = next;
+  }
+
+  @Override
+  public String clientUrl(String name) {
+    return url;
   }
 
   boolean runs() {

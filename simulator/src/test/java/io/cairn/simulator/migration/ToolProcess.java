@@ -94,21 +94,27 @@ final class ToolProcess {
 
   private final class Way implements Access {
     private final Cluster cluster;
+    private final List<String> urls;
 
     Way(Cluster cluster) {
       this.cluster = cluster;
+      urls = cluster.urls();
     }
 
     @Override
     public List<String> urls() {
-      return cluster.servers.stream().map(Server::url).toList();
+      return urls;
     }
 
     @Override
     public Access.Client connect(
         List<String> urls, Duration connectTimeout, Duration requestTimeout) {
       List<Server> servers =
-          cluster.servers.stream().filter(server -> urls.contains(server.url())).toList();
+          cluster.servers.stream()
+              .filter(server ->
+                  urls.contains(server.url())
+                      || urls.contains(this.urls.get(cluster.servers.indexOf(server))))
+              .toList();
       return new Access.Client(
           new SimulatedClient(world, cluster, servers, requestTimeout, () -> isKilled).store(),
           () -> {});

@@ -20,6 +20,7 @@ final class World {
   final Rng dice;
   final Knobs knobs;
   final SimulatedNetwork network;
+  final List<Server> servers = new ArrayList<>();
   final List<String> transcript = new ArrayList<>();
   final List<String> violations = new ArrayList<>();
 

@@ -345,6 +345,14 @@ final class FollowIT {
     cairn.write(put("stray", 0));
 
     assertThat(follower.fails()).contains("revision 22", "written to the target");
+    assertThat(follower.output()).contains("only the target has: 1\n  22  PUT  stray\n");
+    assertThat(cairn.isFenced()).isTrue();
+
+    etcd.fill("later", 5);
+    Tool again = test.follow(etcd, cairn);
+    assertThat(again.fails()).contains("an earlier run has blocked");
+    assertThat(again.output()).contains("only the target has: 1\n  22  PUT  stray\n");
+    assertThat(cairn.isFenced()).isTrue();
   }
 
   @Test
@@ -358,8 +366,11 @@ final class FollowIT {
           return right.ask(request);
         });
 
-    assertThat(test.follow(etcd, test.behind(cairn, stray)).fails())
-        .contains("written to the target");
+    Tool follower = test.follow(etcd, test.behind(cairn, stray));
+
+    assertThat(follower.fails()).contains("written to the target");
+    assertThat(follower.output()).contains("only the target has: 1\n", "PUT  stray");
+    assertThat(cairn.isFenced()).isTrue();
   }
 
   @Test
@@ -369,6 +380,8 @@ final class FollowIT {
     etcd.write(put("regular", 0));
 
     assertRefused("hashes differ", "written to the target");
+    test.follow(etcd, cairn).await("22  PUT  stray");
+    assertThat(cairn.isFenced()).as("the clients may have moved meanwhile").isFalse();
   }
 
   @Test
