@@ -25,24 +25,27 @@ def run(*argv: str, **more: Any) -> None:
     subprocess.run(argv, check=True, text=True, **more)
 
 
-def isolate() -> None:
-    """Builds the tools, and restarts this program in new namespaces: no route leads out, and nothing outlives it."""
-    if os.environ.get("OUTAGES_TOOLS") and os.getpid() == 1:
+def isolate(load: str) -> None:
+    """Builds the Go program `load` and the other tools, and restarts this program in new namespaces.
+
+    No route leads out of them, and nothing outlives the program.
+    """
+    if os.environ.get("CLUSTER_TOOLS") and os.getpid() == 1:
         return
     here = os.path.dirname(os.path.abspath(__file__))
-    with tempfile.TemporaryDirectory(prefix="outages-") as tools:
+    with tempfile.TemporaryDirectory(prefix="clusters-") as tools:
         os.chmod(tools, 0o711)  # PostgreSQL runs as another user.
-        run("go", "build", "-buildvcs=false", "-o", tools + "/probe", "./probe", cwd=here)
+        run("go", "build", "-buildvcs=false", "-o", f"{tools}/{load}", f"./{load}", cwd=here)
         run("gcc", "-O2", "-o", tools + "/holdsync", "holdsync.c", cwd=here)
         make_certificates(tools)
-        env = {k: v for k, v in os.environ.items() if not k.lower().endswith("_proxy")} | {"OUTAGES_TOOLS": tools}
+        env = {k: v for k, v in os.environ.items() if not k.lower().endswith("_proxy")} | {"CLUSTER_TOOLS": tools}
         unshare = ["unshare", "--net", "--ipc", "--pid", "--mount-proc", "--kill-child"]
         run(*unshare, "true")
         sys.exit(subprocess.run([*unshare, sys.executable, *sys.argv], env=env, check=False).returncode)
 
 
 def tool(name: str) -> str:
-    return os.path.join(os.environ["OUTAGES_TOOLS"], name)
+    return os.path.join(os.environ["CLUSTER_TOOLS"], name)
 
 
 def make_certificates(directory: str) -> None:

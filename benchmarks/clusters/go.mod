@@ -1,4 +1,4 @@
-module outages
+module clusters
 
 go 1.26
 

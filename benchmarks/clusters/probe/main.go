@@ -8,8 +8,6 @@ package main
 
 import (
 	"context"
-	"crypto/tls"
-	"crypto/x509"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -19,12 +17,12 @@ import (
 	"os"
 	"regexp"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
 	v3 "go.etcd.io/etcd/client/v3"
-	"go.uber.org/zap"
+
+	"clusters/rig"
 )
 
 const (
@@ -35,11 +33,9 @@ const (
 )
 
 var (
-	endpoints = flag.String("endpoints", "", "comma-separated")
-	tlsDir    = flag.String("tls", "", "directory with ca.pem, all.pem and all.key")
-	rate      = flag.Int("rate", 20, "writes per second, and as many reads")
-	size      = flag.Int("value", 2048, "bytes in a value")
-	ttl       = flag.Int64("ttl", 5, "seconds of a session's lease")
+	rate = flag.Int("rate", 20, "writes per second, and as many reads")
+	size = flag.Int("value", 2048, "bytes in a value")
+	ttl  = flag.Int64("ttl", 5, "seconds of a session's lease")
 
 	began  = time.Now()
 	prefix = fmt.Sprintf("/outages/%d/", began.UnixNano())
@@ -68,22 +64,8 @@ type member struct {
 	LeasesLost int     `json:"leases_lost"`
 }
 
-func must[T any](v T, err error) T {
-	if err != nil {
-		log.Fatal(err)
-	}
-	return v
-}
-
 func now() float64    { return time.Since(began).Seconds() }
 func locked(f func()) { mu.Lock(); defer mu.Unlock(); f() }
-
-func connect() *v3.Client {
-	secure := &tls.Config{RootCAs: x509.NewCertPool(), Certificates: []tls.Certificate{must(tls.LoadX509KeyPair(*tlsDir+"/all.pem", *tlsDir+"/all.key"))}}
-	secure.RootCAs.AppendCertsFromPEM(must(os.ReadFile(*tlsDir + "/ca.pem")))
-	return must(v3.New(v3.Config{Endpoints: strings.Split(*endpoints, ","), TLS: secure, Logger: zap.NewNop(),
-		DialTimeout: 20 * time.Second, DialKeepAliveTime: 30 * time.Second, DialKeepAliveTimeout: 10 * time.Second}))
-}
 
 // watch opens streams until one reaches the member, and follows it. After an error it resumes on any member.
 func (m *member) watch() {
@@ -113,10 +95,10 @@ func (m *member) watch() {
 
 // session keeps a lease alive as concurrency.Session does, on a stream that begins on the member.
 func (m *member) session() {
-	lease := must(client.Grant(ctx, *ttl))
+	lease := rig.Must(client.Grant(ctx, *ttl))
 	for ; ; time.Sleep(5 * time.Millisecond) {
 		lessor := v3.NewLease(client)
-		renewals := must(lessor.KeepAlive(ctx, lease.ID))
+		renewals := rig.Must(lessor.KeepAlive(ctx, lease.ID))
 		if first := <-renewals; first == nil {
 			log.Fatal("a lease expired before the fault")
 		} else if first.MemberId != m.id {
@@ -206,7 +188,7 @@ func unseen(members []*member) (count int) {
 // lost counts the acknowledged writes that the store lacks.
 func lost() int {
 	count := len(acked)
-	for _, kv := range must(client.Get(ctx, prefix, v3.WithPrefix(), v3.WithKeysOnly())).Kvs {
+	for _, kv := range rig.Must(client.Get(ctx, prefix, v3.WithPrefix(), v3.WithKeysOnly())).Kvs {
 		if _, ok := acked[string(kv.Key)]; ok {
 			count--
 		}
@@ -244,10 +226,10 @@ func summary(from, until float64) map[string]any {
 func main() {
 	flag.Parse()
 	time.AfterFunc(longestRun, func() { log.Fatal("the run took too long") })
-	client = connect()
+	client = rig.Connect()
 	var members []*member
 	for _, endpoint := range client.Endpoints() {
-		m := &member{id: must(client.Status(ctx, endpoint)).Header.MemberId, seen: map[string]float64{}}
+		m := &member{id: rig.Must(client.Status(ctx, endpoint)).Header.MemberId, seen: map[string]float64{}}
 		m.watch()
 		members = append(members, m)
 	}

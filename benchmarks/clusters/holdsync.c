@@ -19,7 +19,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { WAITING_MAX = 4096 };
+enum { WAITING_MAX = 4096, RECHECK_NANOS = 5000000 };
 
 static int64_t now(void) {
   struct timespec t;
@@ -50,7 +50,9 @@ static void supervise(int listener, int program, const char *file) {
       release(listener, waiting[head++ % WAITING_MAX].id);
     }
     struct pollfd fds[] = {{listener, POLLIN}, {program, POLLIN}};
-    poll(fds, 2, head == tail ? -1 : 5);
+    int64_t left = waiting[head % WAITING_MAX].since + delay - now();
+    struct timespec timeout = {0, left < 0 ? 0 : left < RECHECK_NANOS ? left : RECHECK_NANOS};
+    ppoll(fds, 2, head == tail ? NULL : &timeout, NULL);
     if (fds[1].revents) return;
     struct seccomp_notif call = {0};
     if ((fds[0].revents & POLLIN) && ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &call) == 0) {
