@@ -42,6 +42,11 @@ public interface MemberHost {
     return Optional.empty();
   }
 
+  /** Whether the initial users may also close an open store that clients already use. */
+  default boolean closesStoreInUse() {
+    return true;
+  }
+
   /** Whether the start fails if authentication is disabled in spite of the initial users. */
   default boolean requiresAuthentication() {
     return false;

@@ -81,6 +81,9 @@ public final class MemberRun implements AutoCloseable {
   private Optional<Archiver> archiver = Optional.empty();
   private Optional<EngineRebuild.Fetch> fetch = Optional.empty();
 
+  /** Whether this start begins a cluster from a backup. */
+  private boolean isRestored;
+
   @Inject
   MemberRun(
       MemberSettings settings,
@@ -142,6 +145,7 @@ public final class MemberRun implements AutoCloseable {
     }
     Kernel kernel = parts.kernel.get();
     opened = Optional.of(kernel);
+    isRestored = home.identity().boot() == 1 && hasHistory(kernel);
     host.publish(kernel);
     archiver = parts.archiver.get();
     StoreFutures.relay(kernel.departed(), departed);
@@ -243,20 +247,29 @@ public final class MemberRun implements AutoCloseable {
   }
 
   private void awaitUsers(Kernel kernel, Steps steps) throws IOException {
+    boolean mayClose = host.closesStoreInUse() || isRestored || !hasHistory(kernel);
     CompletableFuture<Void> created =
-        host.initialUsers().map(kernel.auth()::initialize).orElseGet(CompletableFuture::allOf);
+        host.initialUsers()
+            .filter(_ -> mayClose)
+            .map(kernel.auth()::initialize)
+            .orElseGet(CompletableFuture::allOf);
     steps.after(
         explained(CompletableFuture.anyOf(created, departed), "cannot apply --initial-users-file"),
         _ -> steps.end(departed.isDone() ? new StartResult.Removed() : serving(kernel)));
+  }
+
+  private static boolean hasHistory(Kernel kernel) {
+    return kernel.published().state().revision() > 1;
   }
 
   private StartResult serving(Kernel kernel) {
     if (host.requiresAuthentication() && !kernel.auth().isEnabled()) {
       throw new StartRefusal(
           "the store is open: authentication is disabled, and initial users do not apply to a store"
-              + " that has had users or roles. Start without ETCD_ROOT_PASSWORD, its file and"
-              + " --initial-users-file (in the chart, auth.users). Then run 'etcdctl user add"
-              + " root', or 'user passwd root' if that user exists, and 'etcdctl auth enable'");
+              + " that has had users or roles, nor a root password to one that is in use. Start"
+              + " without ETCD_ROOT_PASSWORD, its file and --initial-users-file (in the chart,"
+              + " auth.users). To close the store, then run 'etcdctl user add root', or 'user"
+              + " passwd root' if that user exists, and 'etcdctl auth enable'");
     }
     if (settings.upkeep().redirectsClients()) {
       kernel.enableRedirects();

@@ -358,6 +358,11 @@ final class MemberAssembly {
     }
 
     @Override
+    public boolean closesStoreInUse() {
+      return config.get(InitialUsers.CLOSES_STORE_IN_USE);
+    }
+
+    @Override
     public boolean requiresAuthentication() {
       return config.get(InitialUsers.REQUIRES_AUTHENTICATION);
     }

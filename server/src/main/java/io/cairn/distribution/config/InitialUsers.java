@@ -49,6 +49,11 @@ public final class InitialUsers {
           hasPassword(values)
               || (FILE.of(values).isPresent() && !FirstStateOptions.RESTORE.of(values).isEmpty()));
 
+  /** etcd ignores a root password, so one may be left over from Bitnami's image. */
+  public static final Setting<Boolean> CLOSES_STORE_IN_USE =
+      SECTION.derive(
+          values -> FILE.of(values).isPresent() || !FirstStateOptions.RESTORE.of(values).isEmpty());
+
   private InitialUsers() {}
 
   private static boolean hasPassword(Settings values) {

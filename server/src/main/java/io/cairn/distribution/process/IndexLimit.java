@@ -64,8 +64,7 @@ public record IndexLimit(long systemBytes, long budgetBytes) {
     }
     long share = Math.max((systemBytes - budgetBytes) / PEAK_FACTOR, systemBytes / SHARE_MIN);
     // The lengths of values take up to a fifth of the index. They come on top, so that a store
-    // which
-    // fits into the index of release R4 still accepts puts.
+    // which fits into the index of release R4 still accepts puts.
     return Math.min(Math.max(share, BYTES_MIN) / 4 * 5, BYTES_MAX);
   }
 
