@@ -6,6 +6,9 @@ global:
   imagePullSecrets: []
   storageClass: ""
 
+# Names the store RELEASE-NAME, so that a parent chart can include several. A store under another name has other volumes.
+nameOverride: ""
+
 image:
   # Build the image from the release archive, and push it to your registry.
   repository: registry.example/cairn
@@ -107,6 +110,8 @@ restore:
   # For a file: an existing PersistentVolumeClaim, and the file's relative path in it. The first pod writes a receipt next to the file.
   claim: ""
   path: ""
+  # For a file without a checksum, such as member/snap/db of a dead etcd.
+  skipHashCheck: false
   # By default the revision rises by a billion and the history is dropped, so that watchers start again. 0 keeps both.
   # For a file that is older than an earlier restore, give a further billion.
   bumpRevision: ""
@@ -140,7 +145,7 @@ persistence:
   # "-" selects volumes without a class.
   storageClass: ""
 
-# By default half of the memory limit. The key index may take 5/12 of the other half.
+# By default half of the memory limit. The key index gets a part of the rest.
 memoryBudget: ""
 resources:
   requests: {cpu: 500m, memory: 1536Mi}
@@ -148,7 +153,7 @@ resources:
 
 spread:
   topologyKey: kubernetes.io/hostname
-  # Whether members stay pending if there are too few nodes. Turn this off to try the chart on one node.
+  # Whether members stay pending if there are fewer than three nodes. Turn this off to try the chart on one node.
   required: true
 
 affinity: {}

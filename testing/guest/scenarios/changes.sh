@@ -48,14 +48,14 @@ scenario_sick_upgrade() {
 scenario_resize() {
   local pods revision
   need_release
-  add_volumes 1
+  add_volumes 2
   pods=$(field pods .metadata.uid)
   revision=$(helm status cairn --output json | jq .version)
   start_writes
   manual helm Grow
-  await_members 4
+  await_members 5
   refused 'rollback-check' helm rollback cairn "$revision" --timeout 20m
-  prints 'the cluster has 4 members' kubectl logs job/cairn-rollback-check
+  prints 'the cluster has 5 members' kubectl logs job/cairn-rollback-check
   manual helm 'Roll back' 1
   manual helm 'Roll back' 2
   manual helm Shrink

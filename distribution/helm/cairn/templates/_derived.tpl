@@ -18,12 +18,27 @@
 {{- end }}
 {{- end }}
 
+{{/* The container of the existing members. */}}
+{{- define "cairn.existingContainer" -}}
+{{- lookup "apps/v1" "StatefulSet" .Release.Namespace (include "cairn.name" .) | dig "spec" "template" "spec" "containers" (list dict) | first | toYaml }}
+{{- end }}
+
+{{/* The mebibytes of memory of a mapping that has 'resources'; 0 if it names none. */}}
+{{- define "cairn.memory" -}}
+{{ ((.resources).limits).memory | default ((.resources).requests).memory | default 0 | include "cairn.mebibytes" }}
+{{- end }}
+
+{{/* A larger budget leaves less for the key index, so members with R4's fixed default keep it until their memory changes. */}}
 {{- define "cairn.memoryBudget" -}}
-{{- $memory := ((.Values.resources).limits).memory | default ((.Values.resources).requests).memory }}
+{{- $memory := include "cairn.memory" .Values | int64 }}
+{{- $existing := include "cairn.existingContainer" . | fromYaml }}
 {{- if .Values.memoryBudget }}
 {{- .Values.memoryBudget }}
-{{- else if and $memory (not (include "cairn.extraOptions" . | fromYaml).ETCD_MEMORY_BUDGET) }}
-{{- div (include "cairn.mebibytes" $memory) 2 | max 256 }}M
+{{- else if or (not $memory) (include "cairn.extraOptions" . | fromYaml).ETCD_MEMORY_BUDGET }}
+{{- else if and (eq $memory (include "cairn.memory" $existing | int64)) (has (dict "name" "ETCD_MEMORY_BUDGET" "value" "768M") $existing.env) }}
+{{- "768M" }}
+{{- else }}
+{{- div $memory 2 | max 256 }}M
 {{- end }}
 {{- end }}
 
@@ -96,7 +111,7 @@ resources:
 {{- $isFile := eq .from "file" }}
 {{- $bump := include "cairn.text" .bumpRevision | default (ternary "1000000000" "" $isFile) }}
 {{- $options := and $isFile (ne $bump "0") | ternary (list "mark-compacted=true") list }}
-{{- range $option, $value := dict "bump-revision" $bump "timeline" .timeline "to-revision" (include "cairn.text" .revision) "to-time" .time }}
+{{- range $option, $value := dict "bump-revision" $bump "skip-hash-check" .skipHashCheck "timeline" .timeline "to-revision" (include "cairn.text" .revision) "to-time" .time }}
 {{- if $value }}
 {{- $options = append $options (print $option "=" $value) }}
 {{- end }}

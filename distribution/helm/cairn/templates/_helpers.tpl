@@ -4,7 +4,11 @@
 
 {{/* The name of the StatefulSet, and the prefix of all other names. */}}
 {{- define "cairn.name" -}}
-{{ .Release.Name }}{{ if not (contains "cairn" .Release.Name) }}-cairn{{ end }}
+{{- if .Values.nameOverride }}
+{{- .Release.Name }}-{{ .Values.nameOverride }}
+{{- else }}
+{{- .Release.Name }}{{ if not (contains "cairn" .Release.Name) }}-cairn{{ end }}
+{{- end }}
 {{- end }}
 
 {{/* Selects the members. The selector of an existing StatefulSet cannot be changed. */}}

@@ -14,7 +14,7 @@ topologySpreadConstraints:
   - maxSkew: 1
     topologyKey: {{ toYaml .Values.spread.topologyKey }}
     {{- if .Values.spread.required }}
-    # Without this, two members share a node if there are fewer nodes than replicas.
+    # Without this, two members share a node if there are fewer than three nodes.
     minDomains: 3
     whenUnsatisfiable: DoNotSchedule
     {{- else }}
@@ -95,7 +95,8 @@ containers:
         valueFrom:
           fieldRef:
             fieldPath: metadata.annotations['cairn.io/force-new-cluster']
-      {{- if or .Values.archive.url .Values.archive.claim }}
+      {{- /* A member refuses this guard without --auto-rejoin. */}}
+      {{- if and (or .Values.archive.url .Values.archive.claim) (not (regexMatch "(?i)-auto-rejoin=[0f]" (join " " .Values.extraArgs))) }}
       - name: ETCD_INITIAL_REQUIRE_EMPTY_ARCHIVE
         value: "true"
       {{- end }}

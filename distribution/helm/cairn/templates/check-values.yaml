@@ -5,6 +5,14 @@
 {{- fail (printf "the name '%s' must begin with a letter, and have no dots and at most 45 characters; choose another release name" $name) }}
 {{- end }}
 
+{{- /* An alias cannot change the name by itself, because released stores under one alias would lose their volumes. */}}
+{{- /* All charts of a release share the mapping .Release, so it can collect their names. */}}
+{{- $key := print "cairn.io/" $name }}
+{{- if hasKey .Release $key }}
+{{- fail (printf "the charts '%s' and '%s' would both create the store '%s'; give the new one a nameOverride" (get .Release $key) .Chart.Name $name) }}
+{{- end }}
+{{- $_ := set .Release $key .Chart.Name }}
+
 {{- with .Values }}
 {{- if ne (eq .consensus "raft") (empty .postgres.url) }}
 {{- fail "consensus=postgres and postgres.url must be set together" }}
@@ -68,9 +76,9 @@
 {{- end }}
 
 {{- with .Values.restore }}
-{{- $usable := get (dict "" list "archive" (list "revision" "time" "timeline" "bumpRevision" "id") "file" (list "claim" "path" "bumpRevision" "id")) (.from | default "") }}
+{{- $usable := get (dict "" list "archive" (list "revision" "time" "timeline" "bumpRevision" "id") "file" (list "claim" "path" "skipHashCheck" "bumpRevision" "id")) (.from | default "") }}
 {{- range $key, $value := omit . "from" }}
-{{- if and (include "cairn.text" $value) (not (has $key $usable)) }}
+{{- if and (include "cairn.text" $value) (ne (toString $value) "false") (not (has $key $usable)) }}
 {{- fail (printf "restore.%s has no effect with restore.from='%s'" $key ($.Values.restore.from | default "")) }}
 {{- end }}
 {{- end }}

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Assumptions;
  * An earlier release, built from the repository's history and kept in {@code target}. An option
  * such as {@code -Dcairn.previous.R3=DIRECTORY} names an installation to use instead.
  */
-final class PreviousRelease {
+public final class PreviousRelease {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
 
   private final String name;
@@ -33,10 +33,11 @@ final class PreviousRelease {
     log = tree.resolve("output.log");
   }
 
-  /**
-   * Returns the release's launcher. If the checkout lacks the commit, the test fails, unless the
-   * variable {@code CAIRN_WITHOUT_HISTORY} is {@code true}.
-   */
+  /** The release before the one that these sources will become. */
+  public static PreviousRelease latest() {
+    return new PreviousRelease(Release.listAll().reversed().get(1).name());
+  }
+
   Path launcher() throws Exception {
     String home = System.getProperty("cairn.previous." + name);
     if (home != null) {
@@ -44,13 +45,21 @@ final class PreviousRelease {
     }
     Path complete = tree.resolve("complete");
     if (!Files.exists(complete)) {
-      build();
+      require(sources(), "./build", "server");
       Files.createFile(complete);
     }
     return tree.resolve("distribution/target/cairn/bin/cairn");
   }
 
-  private void build() throws Exception {
+  /**
+   * Returns the release's sources. If the checkout lacks the commit, the test fails, unless the
+   * variable {@code CAIRN_WITHOUT_HISTORY} is {@code true}.
+   */
+  public Path sources() throws Exception {
+    Path unpacked = tree.resolve("unpacked");
+    if (Files.exists(unpacked)) {
+      return tree;
+    }
     ClusterMember.deleteTree(tree);
     Files.createDirectories(tree);
     if (!Files.exists(ROOT.resolve(".git")) || run(ROOT, "git", "cat-file", "-e", commit) != 0) {
@@ -65,7 +74,8 @@ final class PreviousRelease {
     }
     require(ROOT, "git", "archive", "--output=" + tree.resolve("source.tar"), commit);
     require(tree, "tar", "-xf", "source.tar");
-    require(tree, "./build", "server");
+    Files.createFile(unpacked);
+    return tree;
   }
 
   private void require(Path directory, String... command) throws Exception {

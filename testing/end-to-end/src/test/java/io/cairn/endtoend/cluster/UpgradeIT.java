@@ -35,10 +35,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Follows {@code docs/operate/upgrade.md} with members of this build and of an earlier release.
- * Most tests take R3, the last release without features, because it needs every step of that page.
+ * Follows {@code docs/operate/upgrade.md} with members of this build and of an earlier release. The
+ * gate takes the latest release. The soak adds R3, the last without features, and R4.
  */
 final class UpgradeIT {
   private static final Path CURRENT = ServerProcess.launcher();
@@ -53,34 +56,35 @@ final class UpgradeIT {
   @BeforeEach
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void buildThePreviousRelease() throws Exception {
-    previous = new PreviousRelease("R3").launcher();
+    previous = PreviousRelease.latest().launcher();
   }
 
-  @Test
-  void raftClusterRollsForwardAndBackUnderLoad() throws Exception {
-    try (Cluster cluster = Cluster.prepare("upgrade-raft", 3, folder)) {
-      rollUnderLoad(cluster, 0);
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "postgres"})
+  void clusterRollsForwardAndBackUnderLoad(String consensus) throws Exception {
+    if (consensus.equals("raft")) {
+      try (Cluster cluster = Cluster.prepare("upgrade-raft", 3, folder)) {
+        rollUnderLoad(cluster);
+      }
+    } else {
+      try (PostgresServer database = PostgresServer.start();
+          Cluster cluster = prepare("upgrade-postgres", 2, database)) {
+        rollUnderLoad(cluster);
+      }
     }
   }
 
-  @Test
-  void postgresClusterRollsForwardAndBackUnderLoad() throws Exception {
-    try (PostgresServer database = PostgresServer.start();
-        Cluster cluster = prepare("upgrade-postgres", 2, database)) {
-      rollUnderLoad(cluster, 0);
-    }
+  @ParameterizedTest
+  @CsvSource({"R3, raft", "R3, postgres", "R4, raft", "R4, postgres"})
+  @Tag("soak")
+  void clusterOfAnOlderReleaseRollsForwardAndBackUnderLoad(String release, String consensus)
+      throws Exception {
+    previous = new PreviousRelease(release).launcher();
+    clusterRollsForwardAndBackUnderLoad(consensus);
   }
 
   @Test
   @Tag("soak")
-  void clusterOfTheLatestReleaseRollsForwardAndBackUnderLoad() throws Exception {
-    previous = new PreviousRelease("R5").launcher();
-    try (Cluster cluster = Cluster.prepare("upgrade-latest", 3, folder)) {
-      rollUnderLoad(cluster, /* sharedFeatures= */ 4);
-    }
-  }
-
-  @Test
   void previousReleaseJoinsARaftClusterThatHasUsedAFeature() throws Exception {
     try (Cluster cluster = Cluster.prepare("late-raft", 1, folder)) {
       joinLate(cluster, () -> cluster.add(true));
@@ -101,7 +105,7 @@ final class UpgradeIT {
         label, members, folder, PostgresClusterIT.flags(database, database.address()));
   }
 
-  private void rollUnderLoad(Cluster cluster, int sharedFeatures) throws Exception {
+  private void rollUnderLoad(Cluster cluster) throws Exception {
     Files.createDirectory(folder.resolve("archive"));
     Files.writeString(folder.resolve("key"), "7".repeat(64));
     for (ClusterMember member : cluster.members()) {
@@ -122,6 +126,7 @@ final class UpgradeIT {
     try (ResumingWatcher watcher = new ResumingWatcher(cluster::clients, 0)) {
       try (var _ = LedgerClients.start(ledger, cluster::clients, 2, "c", 1)) {
         awaitArchived(previous, progress(cluster, ledger));
+        int sharedFeatures = featuresInUse(first);
         for (ClusterMember member : cluster.members()) {
           assertThat(featuresInUse(first)).isEqualTo(sharedFeatures);
           if (member == first) {
@@ -179,6 +184,7 @@ final class UpgradeIT {
 
   /** A plugin's login is the one command with a feature that a client can cause at will. */
   private void joinLate(Cluster cluster, Callable<ClusterMember> addition) throws Exception {
+    previous = new PreviousRelease("R3").launcher();
     ClusterMember founder = cluster.members().getFirst();
     founder.flags(GuestLogin.install(folder.resolve("plugins")));
     founder.start();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cairn.consensuspostgres.jdbc.PostgresServer;
 import io.cairn.endtoend.Etcdctl;
 import io.cairn.endtoend.ServerProcess;
+import io.cairn.endtoend.cluster.PreviousRelease;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,12 +102,62 @@ final class HelmChartIT {
           tls: {source: cert-manager, extraHosts: [192.0.2.1]}          | 192.0.2.1 secretName
           tls: {plaintextClients: true}                                 | --listen-client-urls=http://
           {archive: {claim: a}, restore: {from: archive, revision: 2e9}} | "to-revision=2000000000"
+          restore: {from: file, claim: a, path: db, skipHashCheck: true} | skip-hash-check=true
           """)
   void valueDoesWhatWasMeant(String values, String rendered) throws Exception {
     Path file = Files.writeString(helm.home().resolve("values.yaml"), values);
 
     assertThat(helm.run("template", Helm.CHART, "--values=" + file))
         .containsIgnoringWhitespaces(rendered);
+  }
+
+  @Test
+  void upgradeDoesNotTakeMemoryFromTheKeyIndex() throws Exception {
+    install("large", "--set=resources.limits.memory=8Gi,memoryBudget=768M");
+
+    assertThat(install("large", "--set=resources.limits.memory=8Gi").text()).contains("value=768M");
+    assertThat(install("large", "--set=resources.limits.memory=16Gi").text())
+        .contains("value=8192M");
+  }
+
+  @Test
+  void membersThatDoNotRejoinGetNoOptionThatNeedsIt() throws Exception {
+    assertThat(
+            helm.run(
+                "template", Helm.CHART, "--set=archive.claim=a,extraArgs={--auto-rejoin=false}"))
+        .doesNotContain("REQUIRE_EMPTY_ARCHIVE");
+  }
+
+  @Test
+  void parentChartNeedsANameForItsSecondStore(@TempDir Path parent) throws Exception {
+    helm.run("package", Helm.CHART, "--destination=" + parent.resolve("charts"));
+    Files.writeString(
+        parent.resolve("Chart.yaml"),
+        """
+        apiVersion: v2
+        name: shop
+        version: 1.0.0
+        dependencies:
+          - {name: cairn, version: '*', alias: main}
+          - {name: cairn, version: '*', alias: events}
+        """);
+
+    assertThatThrownBy(() -> helm.run("template", "shop", parent.toString()))
+        .hasMessageContaining("nameOverride");
+    assertThat(helm.run("template", "shop", parent.toString(), "--set=events.nameOverride=events"))
+        .contains("serviceName: shop-cairn", "serviceName: shop-events");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"plain", "raft", "postgres", "operators", "issuer"})
+  void upgradeFromTheLatestReleaseChangesNoObject(String variant) throws Exception {
+    Path chart = PreviousRelease.latest().sources().resolve("distribution/helm/cairn");
+    String values = "--values=" + chart.resolve("ci/" + variant + "-values.yaml");
+    String release = "former-" + variant;
+    helm.run("install", release, chart.toString(), values);
+    Node before = manifest(release);
+
+    assertThat(install(release, values)).isEqualTo(before);
   }
 
   @Test
@@ -285,6 +336,10 @@ final class HelmChartIT {
     helm.run(
         Stream.concat(Stream.of("upgrade", "--install", release, Helm.CHART), Stream.of(options))
             .toArray(String[]::new));
+    return manifest(release);
+  }
+
+  private Node manifest(String release) throws Exception {
     return Node.objects(helm.run("get", "manifest", release));
   }
 
