@@ -118,7 +118,7 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
 
     <!-- Dependencies, alphabetical. -->
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <bouncycastle.version>1.86</bouncycastle.version>
@@ -139,10 +139,10 @@
     <junit5.version>5.14.4</junit5.version>
     <junit5-platform.version>1.14.4</junit5-platform.version>
     <lmdbjava.version>0.9.3</lmdbjava.version>
-    <netty.version>4.2.15.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <opentelemetry.version>1.65.0</opentelemetry.version>
-    <pcollections.version>4.0.1</pcollections.version>
+    <pcollections.version>4.0.2</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.15</postgresql.version>
     <protobuf.version>4.36.2</protobuf.version>
@@ -187,7 +187,7 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- The release that grpc-netty of the version above is built against. -->
+      <!-- The newest patch of the release that grpc-netty is built against. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>

@@ -70,6 +70,24 @@ jobs:
             testing/end-to-end/target/fuzz
             testing/end-to-end/target/member-logs
 
+  advisories:
+    # A new advisory is not the fault of a change, so this job blocks none.
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - run: ./build server -Dcairn.archive=directory
+      - uses: google/osv-scanner-action/osv-scanner-action@v2.2.4
+        with:
+          scan-args: --lockfile=distribution/target/cairn/share/sbom.cdx.json
+
   arm64:
     runs-on: ubuntu-24.04-arm
     timeout-minutes: 90
