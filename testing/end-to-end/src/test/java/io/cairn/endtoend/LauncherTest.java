@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,16 +65,20 @@ final class LauncherTest {
   }
 
   /** The JVM silently ignores a compile command whose method has been renamed. */
-  @Test
-  void methodThatIsCompiledEarlyExists() throws Exception {
-    Matcher command =
+  @ParameterizedTest
+  @ValueSource(strings = {"lib/java.options", "lib/server.options"})
+  void methodsThatAreCompiledEarlyExist(String file) throws Exception {
+    var commands =
         Pattern.compile("CompileThresholdScaling,([\\w.]+)::(\\w+),")
-            .matcher(Files.readString(HOME.resolve("lib/java.options")));
+            .matcher(Files.readString(HOME.resolve(file)))
+            .results();
 
-    assertThat(command.find()).isTrue();
-    assertThat(Class.forName(command.group(1)).getDeclaredMethods())
-        .extracting(Method::getName)
-        .contains(command.group(2));
+    assertThat(commands)
+        .isNotEmpty()
+        .allSatisfy(command ->
+            assertThat(Class.forName(command.group(1)).getDeclaredMethods())
+                .extracting(Method::getName)
+                .contains(command.group(2)));
   }
 
   @Test
