@@ -128,8 +128,10 @@ final class RequestDecoder extends HttpRequestDecoder {
     if (expected != null && !HttpHeaderValues.CONTINUE.contentEqualsIgnoreCase(expected)) {
       return HttpResponseStatus.EXPECTATION_FAILED;
     }
-    String encoding = request.headers().get(HttpHeaderNames.TRANSFER_ENCODING);
-    return encoding == null || HttpHeaderValues.CHUNKED.contentEqualsIgnoreCase(encoding)
+    // A proxy could frame the request by another of several lines (RFC 9112, 6.3).
+    List<String> encodings = request.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING);
+    return encodings.isEmpty()
+            || HttpHeaderValues.CHUNKED.contentEqualsIgnoreCase(String.join(",", encodings))
         ? null
         : HttpResponseStatus.NOT_IMPLEMENTED;
   }

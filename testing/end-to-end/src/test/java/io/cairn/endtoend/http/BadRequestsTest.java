@@ -106,6 +106,12 @@ final class BadRequestsTest {
           new Wire(
               "POST /v3/kv/put HTTP/1.1\r\n"
                   + CLOSE
+                  + "Transfer-Encoding: chunked\r\n".repeat(2)
+                  + "\r\n2\r\n{}\r\n0\r\n\r\n",
+              "HTTP/1.1 501 "),
+          new Wire(
+              "POST /v3/kv/put HTTP/1.1\r\n"
+                  + CLOSE
                   + "Transfer-Encoding: chunked\r\n\r\nzz\r\n{}\r\n0\r\n\r\n",
               "HTTP/1.1 400 "),
           new Wire(
