@@ -80,6 +80,13 @@ record Limits(long rate, Map<String, Long> overrides, long burst, long waitNanos
         .toList();
   }
 
+  /** The names that contain another entry. They are valid, because a user may have any name. */
+  List<String> joinedNames() {
+    return overrides.keySet().stream()
+        .filter(name -> name.matches("(?s).*=\\s*\\d+[^\\w.-].*"))
+        .toList();
+  }
+
   /** Spells an IPv6 address as transports do. */
   private static String clientName(String typed) {
     String host = typed.replaceAll("^\\[(.*)]$", "$1");

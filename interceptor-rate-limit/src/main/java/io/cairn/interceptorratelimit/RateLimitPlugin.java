@@ -43,6 +43,14 @@ public final class RateLimitPlugin implements InterceptorPlugin {
                   + " length",
               EventLog.field("entry", name));
     }
+    for (String name : limits.joinedNames()) {
+      context
+          .log()
+          .warn(
+              "a name in --rate-limit-overrides seems to hold several entries; separate them with"
+                  + " commas",
+              EventLog.field("entry", name));
+    }
     return limits.isEnabled()
         ? Optional.of(new RateLimiter(limits, context.time(), context.scheduler(), context.log()))
         : Optional.empty();

@@ -116,6 +116,13 @@ final class RateLimiterTest extends InterceptorConformance {
   }
 
   @Test
+  void entriesWithoutACommaBetweenThemAreReported() {
+    assertThat(create(Map.of("rate-limit-overrides", "a=1 b=2, c=1;d=2, CN=my app=3"))).isPresent();
+
+    assertThat(warnedAbout).containsExactly("a=1 b", "c=1;d");
+  }
+
+  @Test
   void spellingOfTheTransportsWins() {
     AsyncInterceptor limiter =
         limiter(Map.of("rate-limit-overrides", "::1=1, [0:0:0:0:0:0:0:1]=2, [::1]=3"));
