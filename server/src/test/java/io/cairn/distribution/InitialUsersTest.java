@@ -51,6 +51,14 @@ final class InitialUsersTest {
   }
 
   @Test
+  void colourCodeIsReportedWithItsLine() throws IOException {
+    Files.writeString(
+        directory.resolve("users.yaml"), "users:\n  root:\n    no-password: \033[95mtrue\n");
+
+    assertThatThrownBy(this::start).hasMessageContainingAll("line 3", "U+001B");
+  }
+
+  @Test
   void badFileIsRefusedBeforeTheDirectoryIsCreated() throws IOException {
     Files.delete(directory.resolve("root.password"));
 

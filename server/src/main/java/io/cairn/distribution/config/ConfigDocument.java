@@ -24,6 +24,7 @@ import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.constructor.StandardConstructor;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.ReaderException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
@@ -90,7 +91,7 @@ final class ConfigDocument {
       DocumentLimits.check(text, SETTINGS, file);
       return reader.apply(text, new Compose(SETTINGS).composeAllFromString(text).iterator());
     } catch (YamlEngineException e) {
-      throw ConfigException.invalid(file + " is not valid YAML" + describe(e));
+      throw ConfigException.invalid(file + " is not valid YAML" + describe(e, text));
     }
   }
 
@@ -110,7 +111,12 @@ final class ConfigDocument {
   }
 
   /** Describes a syntax error without the library's message, which quotes the file. */
-  private static String describe(YamlEngineException error) {
+  private static String describe(YamlEngineException error, String text) {
+    if (error instanceof ReaderException unprintable) {
+      int character = unprintable.getCodePoint();
+      return ": line %d has the control character U+%04X; remove it, and any colour codes"
+          .formatted(text.substring(0, text.indexOf(character) + 1).lines().count(), character);
+    }
     String where = "";
     if (error instanceof MarkedYamlEngineException marked) {
       where =
