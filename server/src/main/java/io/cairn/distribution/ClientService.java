@@ -143,7 +143,8 @@ final class ClientService {
             lanes,
             time,
             log,
-            config.get(LogOptions.WARNINGS).requestNanos());
+            config.get(LogOptions.WARNINGS).requestNanos(),
+            parts.requestPlugins().paced());
     for (Listener listener : listeners) {
       listener.serve(served);
       started.addOutward("client connections", listener.transport()::stop);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.inspection;
 
+import io.cairn.distribution.requests.PacedCalls;
 import io.cairn.kernel.Kernel;
 import io.cairn.kernel.inspection.RevisionClock;
 import io.cairn.spi.auth.AccessPlugin;
@@ -47,9 +48,11 @@ public record InspectedStore(
       Scheduler scheduler,
       TimeSource time,
       EventLog log,
-      long slowNanos) {
+      long slowNanos,
+      PacedCalls paced) {
     Lane lane = scheduler.lane("load");
-    Meter meter = new Meter(new LoadCounters(time, scheduler, lane), access, time, log, slowNanos);
+    Meter meter =
+        new Meter(new LoadCounters(time, scheduler, lane), access, time, log, slowNanos, paced);
     RevisionClock clock = new RevisionClock(time, kernel.published().state().revision());
     kernel.published().listen((_, state) -> clock.reached(state.revision()));
     Inspector inspector = new Inspector(store.kv(), kernel, clock, meter, lane);

@@ -4,6 +4,7 @@ package io.cairn.distribution.inspection;
 import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.cli.inspection.Load;
+import io.cairn.distribution.requests.PacedCalls;
 import io.cairn.environment.Printable;
 import io.cairn.kernel.request.StoreFutures;
 import io.cairn.spi.auth.AccessPlugin;
@@ -33,7 +34,8 @@ record Meter(
     AccessPlugin.Parts access,
     TimeSource time,
     EventLog log,
-    long slowNanos) {
+    long slowNanos,
+    PacedCalls paced) {
   private static final int USER_CHARS_MAX = 128;
 
   /** Counts a request that began at {@code begunNanos} when it ends. Returns {@code response}. */
@@ -108,7 +110,10 @@ record Meter(
                 failure == null ? 0 : 1,
                 request.bytes() + responseBytes,
                 nanos)));
-    if (nanos > slowNanos && request.kind() != Kind.WATCH && request.kind() != Kind.EVENTS) {
+    if (nanos > slowNanos
+        && request.kind() != Kind.WATCH
+        && request.kind() != Kind.EVENTS
+        && !paced.wasHeldWithin(caller.call(), slowNanos)) {
       long millis = TimeUnit.NANOSECONDS.toMillis(nanos);
       log.warn(
           "request stats",

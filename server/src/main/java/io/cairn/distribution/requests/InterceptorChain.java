@@ -57,12 +57,17 @@ final class InterceptorChain {
   /** The memory of a key or value in a decoded request, excluding its bytes. */
   private static final int PART_BYTES = 64;
 
+  /** This plugin delays requests on purpose. The delay of any other is slowness. */
+  private static final String RATE_LIMIT = "rate-limit";
+
   private final List<Link> links;
   private final Callers callers;
+  private final PacedCalls paced;
 
-  InterceptorChain(List<Link> links, Callers callers) {
+  InterceptorChain(List<Link> links, Callers callers, PacedCalls paced) {
     this.links = links;
     this.callers = callers;
+    this.paced = paced;
   }
 
   @SuppressWarnings("ReferenceEquality") // Only Caller.LOCAL stands for the process itself.
@@ -132,6 +137,9 @@ final class InterceptorChain {
     CompletableFuture<Object> decision = links.get(position).check(request);
     if (decision.state() == Future.State.SUCCESS) {
       return consult(position + 1, caller, request);
+    }
+    if (links.get(position).calls().name().equals(RATE_LIMIT)) {
+      decision = decision.whenComplete((_, _) -> paced.release(caller.call()));
     }
     return StoreFutures.then(
         decision,

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestPlugins {
   private final PluginCalls.Environment environment;
+  private final PacedCalls paced;
   private final List<InterceptorChain.Link> interceptors = new ArrayList<>();
   private final List<PluginRoutes> routes = new ArrayList<>();
   private final Map<String, Installed> routeOwners = new HashMap<>();
@@ -43,6 +44,12 @@ public final class RequestPlugins {
     this.environment =
         new PluginCalls.Environment(
             scheduler, new LazyLane(scheduler, "plugin-timeouts"), time, log);
+    this.paced = new PacedCalls(time);
+  }
+
+  /** The calls that have waited for the rate limit. */
+  public PacedCalls paced() {
+    return paced;
   }
 
   /** Adds an interceptor, and returns it. */
@@ -99,7 +106,7 @@ public final class RequestPlugins {
    * @param stops receives the action that stops each plugin
    */
   public StoreService start(Kernel store, MetricRegistry metrics, Consumer<Runnable> stops) {
-    var started = new InterceptorChain(List.copyOf(interceptors), store.callers());
+    var started = new InterceptorChain(List.copyOf(interceptors), store.callers(), paced);
     chain = started;
     if (interceptors.isEmpty() && routes.isEmpty()) {
       return store;

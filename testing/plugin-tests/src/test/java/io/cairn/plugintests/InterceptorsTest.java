@@ -332,6 +332,30 @@ final class InterceptorsTest {
   }
 
   @Test
+  void waitForTheRateLimitIsNotLoggedAsSlowness() throws Exception {
+    try (var server =
+        new PluginServer(
+            directory,
+            List.of(),
+            "--rate-limit=1",
+            "--rate-limit-wait=3s",
+            "--warning-unary-request-duration=1s",
+            "--log-level=warn")) {
+      List<Operation> reads = Collections.nCopies(100, RangeRequest.of(KeyRange.single(PUT.key())));
+      String ann = server.enableUsers();
+      var _ =
+          await(server.store().kv().txn(caller(ann), new TxnRequest(List.of(), reads, List.of())));
+
+      assertThat(server.http("PUT", "/kv//ann/a", "", "Authorization", ann)).startsWith("429");
+    }
+
+    assertThat(directory.resolve("log"))
+        .content()
+        .contains("--rate-limit-overrides")
+        .doesNotContain("/ann/a");
+  }
+
+  @Test
   void policyRefusesOnlyTheRevocationThatDeletesItsKeys() throws Exception {
     Interceptor keep =
         request -> {
