@@ -60,6 +60,10 @@ final class AutoRepair {
   // failure.
   private volatile @Nullable Source source;
 
+  // Whether the engine has worked with this start's options. The start or the kernel sets the
+  // field, and the lane that handles a failure reads it.
+  private volatile boolean hasRun;
+
   // Guarded by this.
   private boolean isRequested;
 
@@ -139,7 +143,11 @@ final class AutoRepair {
   Optional<DamagedStorage.Rebuild> callbacks() {
     // Register the health check only once it has something to report. Until then, /readyz lists the
     // same checks as etcd does.
-    Runnable whenFound = () -> host.addCheck(CHECK, () -> List.of(AWAITS_REBUILD));
+    Runnable whenFound =
+        () -> {
+          hasRun = true;
+          host.addCheck(CHECK, () -> List.of(AWAITS_REBUILD));
+        };
     return Optional.ofNullable(source)
         .map(_ -> new DamagedStorage.Rebuild(whenFound, this::repairsAtNextStart));
   }
@@ -154,6 +162,7 @@ final class AutoRepair {
 
   /** Marks a pending rebuild as finished. Call this method once the member is up to date. */
   void finish(Kernel kernel) throws IOException {
+    hasRun = true;
     if (settings.start().forceNew()) {
       rebuild.cancel();
     }
@@ -178,7 +187,8 @@ final class AutoRepair {
       if (known == null || damage.isEmpty() || !known.mayExist()) {
         return false;
       }
-      return rebuild.request(damage.get());
+      Finding finding = Finding.of(damage.get());
+      return rebuild.request(hasRun ? finding : finding.atStart());
     } catch (IOException | IllegalStateException e) {
       log.error("cannot mark the storage engine as damaged", field("error", e.toString()));
       return false;

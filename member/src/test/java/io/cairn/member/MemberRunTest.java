@@ -110,6 +110,12 @@ final class MemberRunTest {
   void markIsClearedOnlyIfAnUnreadableEngineBecomesReadable() throws IOException {
     disk.createDirectories("member/engine-1");
     disk.create("member/engine-1/data").close();
+    new DamageMarks(disk).unmark();
+    assertThat(
+            waitWith(_ -> {
+              throw new StorageException.Damaged("tag mismatch");
+            }))
+        .isCompletedWithValueMatching(StartResult.Restart.class::isInstance);
     assertThat(waitWith(_ -> readableEngine())).as("a record may be missing").isNotDone();
     assertThat(
             waitWith(_ -> {
@@ -121,6 +127,21 @@ final class MemberRunTest {
         .isCompletedWithValueMatching(StartResult.Restart.class::isInstance);
     assertThat(new DamageMarks(disk).findCause()).isEmpty();
     assertThat(repairs.findPending()).isEmpty();
+  }
+
+  @Test
+  void transientFailureDoesNotClearDamageThatARunningMemberFound() throws IOException {
+    disk.createDirectories("member/engine-1");
+    disk.create("member/engine-1/data").close();
+
+    assertThat(
+            waitWith(_ -> {
+              throw new StorageException.Damaged("a read has failed");
+            }))
+        .isNotDone();
+
+    assertThat(waitWith(_ -> readableEngine())).isNotDone();
+    assertThat(new DamageMarks(disk).findCause()).contains(Finding.damage("a flipped bit"));
   }
 
   @Test

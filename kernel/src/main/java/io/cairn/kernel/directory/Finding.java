@@ -16,7 +16,12 @@ public record Finding(Kind kind, long member, String text) {
   public enum Kind {
     /** The engine is damaged, perhaps in a way that reading it does not show. */
     DAMAGE,
-    /** Reading the whole engine fails. The finding is void once that succeeds. */
+    /** A start has met damage, which may be no more than a wrong option or a missing file. */
+    FAILED_START,
+    /**
+     * After a failed start, reading the whole engine fails too. The finding is void once that
+     * succeeds.
+     */
     UNREADABLE,
     /** The engine's data differs from the majority's. */
     DIVERGENCE,
@@ -25,7 +30,8 @@ public record Finding(Kind kind, long member, String text) {
   }
 
   private static final Pattern STORED =
-      Pattern.compile("(?s)(.*)\t(DAMAGE|UNREADABLE|DIVERGENCE|LOST_LOG) ([0-9a-f]{1,16})");
+      Pattern.compile(
+          "(?s)(.*)\t(DAMAGE|FAILED_START|UNREADABLE|DIVERGENCE|LOST_LOG) ([0-9a-f]{1,16})");
 
   // R3 and R4 store no kind, and recognize a finding by these beginnings.
   private static final String DIFFERS =
@@ -62,6 +68,11 @@ public record Finding(Kind kind, long member, String text) {
         damage.getCause() instanceof Diverged ? Kind.DIVERGENCE : Kind.DAMAGE,
         0,
         String.valueOf(damage.getMessage()));
+  }
+
+  /** Returns this finding as one that a start has made. */
+  public Finding atStart() {
+    return kind == Kind.DAMAGE ? new Finding(Kind.FAILED_START, 0, text) : this;
   }
 
   /** Truncates the text and replaces unprintable characters, because it may quote damaged data. */

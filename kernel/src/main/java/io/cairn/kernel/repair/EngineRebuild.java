@@ -93,8 +93,7 @@ public final class EngineRebuild {
    * Records durably that the engine in use must be rebuilt at the next start. Returns false if that
    * was already recorded.
    */
-  public synchronized boolean request(StorageException.Damaged damage) throws IOException {
-    Finding finding = Finding.of(damage);
+  public synchronized boolean request(Finding finding) throws IOException {
     if (marks.findCause().isPresent()) {
       if (finding.kind() == Finding.Kind.DIVERGENCE) {
         marks.mark(finding); // No examination may clear this engine.
@@ -196,7 +195,7 @@ public final class EngineRebuild {
     Lane lane = parts.scheduler().lane("background");
     Fetch fetch = new Fetch(parts, lane, log);
     remind(fetch, parts.scheduler(), lane);
-    if (cause.kind() != Finding.Kind.DIVERGENCE) {
+    if (cause.kind() == Finding.Kind.FAILED_START || cause.kind() == Finding.Kind.UNREADABLE) {
       String engine = parts.engines().current();
       var _ =
           parts
@@ -220,7 +219,8 @@ public final class EngineRebuild {
 
   /**
    * Clears the mark if this examination has failed before and passes now. Passing alone proves too
-   * little: it does not show a missing record.
+   * little: it does not show a missing record. For the same reason, only the finding of a start is
+   * examined, which the next start checks again.
    */
   private void examine(EngineDirectories engines, String directory, Finding cause, Fetch fetch)
       throws IOException {
@@ -253,11 +253,11 @@ public final class EngineRebuild {
                     "the storage engine of this member must be rebuilt, but no leader has sent a"
                         + " snapshot; nothing has been removed, and the member keeps waiting. Start"
                         + " the other members. If an option of the storage has changed, correct it"
-                        + " and restart: each start examines the old engine again. To run on that"
-                        + " engine, which may have wrong data, use --auto-repair=false. Only if"
-                        + " that fails and the intact members are not a majority, accept a loss:"
-                        + " start one of them with --force-new-cluster, or restore a backup. If"
-                        + " this member was removed from its cluster, stop it");
+                        + " and restart: an engine that failed at a start is examined again. To run"
+                        + " on that engine, which may have wrong data, use --auto-repair=false."
+                        + " Only if that fails and the intact members are not a majority, accept a"
+                        + " loss: start one of them with --force-new-cluster, or restore a backup."
+                        + " If this member was removed from its cluster, stop it");
               }
               remind(fetch, scheduler, lane);
             });

@@ -92,7 +92,7 @@ final class EngineRebuildTest {
     EngineRebuild rebuild =
         new EngineRebuild(
             disk, new Repairs(disk, world.time, VirtualLog.SILENT, 0), VirtualLog.SILENT);
-    var _ = rebuild.request(new StorageException.Damaged("a record is damaged"));
+    var _ = rebuild.request(Finding.damage("a record is damaged"));
 
     rebuild.cancel();
 
@@ -105,7 +105,7 @@ final class EngineRebuildTest {
     Repairs repairs = new Repairs(disk, world.time, VirtualLog.SILENT, 0);
     repairs.load();
     EngineRebuild rebuild = new EngineRebuild(disk, repairs, VirtualLog.SILENT);
-    var _ = rebuild.request(new StorageException.Damaged("a record is damaged"));
+    var _ = rebuild.request(Finding.damage("a record is damaged"));
     var engines = new EngineDirectories(disk, _ -> new CrashingEngine(), () -> 0);
     rebuild.prepareFetch(engines, rebuild.findCause(engines).orElseThrow());
   }
