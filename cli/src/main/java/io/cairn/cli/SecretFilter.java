@@ -13,15 +13,21 @@ import java.util.List;
  * Hides the arguments and the archive's variables in errors and log lines, if they could be secret.
  * Words of lower-case letters stay, because commands, backends and decorators have such names.
  */
-final class SecretFilter extends FilterOutputStream {
+public final class SecretFilter extends FilterOutputStream {
   private static final String MEMBER_NAME = "--name";
 
   private final Charset charset;
-  private final List<String> values = new ArrayList<>();
+  private final List<String> values;
 
   private SecretFilter(PrintStream target, List<String> arguments) {
     super(target);
     charset = target.charset();
+    values = suspects(arguments);
+  }
+
+  /** Returns the values that {@link TypedText#hide} must examine. */
+  public static List<String> suspects(List<String> arguments) {
+    List<String> values = new ArrayList<>();
     String previous = "";
     for (String argument : arguments) {
       String value = argument.replaceFirst("^--?[a-z-]+(s3-[a-z-]+)?(=|$)|^-w", "");
@@ -37,6 +43,7 @@ final class SecretFilter extends FilterOutputStream {
             values.add(value);
           }
         });
+    return values;
   }
 
   /** Returns a stream that filters each printed string on its way to {@code target}. */

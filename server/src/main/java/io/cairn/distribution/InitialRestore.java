@@ -5,8 +5,15 @@ import static io.cairn.spi.environment.EventLog.field;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cairn.archive.format.Timeline;
-import io.cairn.cli.Cairnutl;
-import io.cairn.cli.command.Terminal;
+import io.cairn.cli.SecretFilter;
+import io.cairn.cli.archive.ArchiveRestore;
+import io.cairn.cli.archive.OpenArchive;
+import io.cairn.cli.command.ClusterFounding;
+import io.cairn.cli.command.OptionValues;
+import io.cairn.cli.command.ProgressLine;
+import io.cairn.cli.command.ToolException;
+import io.cairn.cli.member.RestoredMember;
+import io.cairn.cli.snapshot.SnapshotRestore;
 import io.cairn.distribution.config.ClusterOptions;
 import io.cairn.distribution.config.FirstStateOptions;
 import io.cairn.distribution.config.RepairOptions;
@@ -14,6 +21,7 @@ import io.cairn.distribution.config.ServerConfig;
 import io.cairn.distribution.plugins.Choice;
 import io.cairn.environment.DirectoryStore;
 import io.cairn.environment.FileFailure;
+import io.cairn.environment.TypedText;
 import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.member.FirstState;
 import io.cairn.member.InitialCluster;
@@ -21,14 +29,15 @@ import io.cairn.member.StartRefusal;
 import io.cairn.spi.archive.ObjectStore;
 import io.cairn.spi.consensus.SharedLogPlugin;
 import io.cairn.spi.environment.Disk;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.store.Bytes;
 import java.io.IOException;
-import java.io.PrintStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -195,10 +204,11 @@ final class InitialRestore implements FirstState {
                + " chart, restore.id)")
               .formatted(receipt));
     }
+    requireWritable(receipts);
     Path staging = config.dataDir().resolve(STAGING);
     delete(staging); // An earlier attempt may have been interrupted.
     // With its own token, a repeated restore is a stranger to the volumes of the former one.
-    runTool(staging, cluster.token() + "-" + receipt);
+    restore(soleMember(staging, cluster.token() + "-" + receipt));
     // The receipt comes first. A crash before the move then needs a new id, but no store ever
     // serves without its receipt.
     receipts.put(receipt, Bytes.utf8(request()));
@@ -215,32 +225,71 @@ final class InitialRestore implements FirstState {
             field("receipt", receipt));
   }
 
-  private void runTool(Path dataDir, String token) {
-    List<String> arguments =
-        new ArrayList<>(
-            isFromArchive()
-                ? List.of("archive", "restore")
-                : List.of("snapshot", "restore", file().toString()));
-    arguments.addAll(options.arguments());
-    Collections.addAll(
-        arguments,
-        "--data-dir=" + dataDir,
-        "--backend=" + parts.backendStack().name(),
-        "--consensus=" + parts.chosen(Choice.CONSENSUS).name(),
-        "--name=" + cluster.self(),
-        "--initial-advertise-peer-urls=" + peerUrls(),
-        "--initial-cluster="
-            + cluster.advertisedPeerUrls().stream()
-                .map(url -> cluster.self() + "=" + url)
-                .collect(Collectors.joining(",")),
-        "--initial-cluster-token=" + token);
-    ToolParts tool = ToolParts.of(parts.settings());
-    ToolOutput output = new ToolOutput(parts.log());
-    PrintStream stream = new PrintStream(output, true, UTF_8);
-    if (new Cairnutl(tool, new RestoredFounding(tool), new Terminal(stream, stream)).run(arguments)
-        != 0) {
-      throw new StartRefusal("--initial-restore has failed: " + output.error());
+  /** A restore may take long, and would be in vain without its receipt. */
+  private void requireWritable(ObjectStore receipts) {
+    String probe = receipt() + "-probe";
+    try {
+      receipts.put(probe, Bytes.utf8(request()));
+    } catch (IOException e) {
+      throw new StartRefusal(
+          "--initial-restore cannot write its receipt into "
+              + (isFromArchive()
+                  ? "the archive: " + FileFailure.describe(e)
+                  : "'%s'; mount a writable directory that holds the backup and has free space, not the file alone"
+                      .formatted(file().resolveSibling(""))),
+          e);
     }
+    try {
+      receipts.delete(probe);
+    } catch (IOException e) {
+      // An archive may forbid deletions, which a restore does not need.
+      parts.log().warn("cannot delete an unused object", field("error", FileFailure.describe(e)));
+    }
+  }
+
+  private void restore(RestoredMember.Target target) {
+    EventLog log = parts.log();
+    ProgressLine progress =
+        new ProgressLine(line -> log.info("restoring", field("progress", line)), parts.time());
+    OptionValues values = OptionValues.parse(options.arguments());
+    ToolParts tool = ToolParts.of(parts.settings());
+    try {
+      var member = new RestoredMember(target, tool, new RestoredFounding(tool), log, progress);
+      if (isFromArchive()) {
+        try (var source =
+            new OpenArchive(values, tool.openArchive(List.of(), Optional.empty()), log, progress)) {
+          new ArchiveRestore(values).into(member, source);
+        }
+      } else {
+        new SnapshotRestore(file().toString(), values).into(member, log, progress);
+      }
+    } catch (FileSystemException e) {
+      throw failure(FileFailure.describe(e));
+    } catch (IOException | ToolException | StorageException | IllegalStateException e) {
+      throw failure(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** The refusal has no cause, whose message could show a secret that was typed as a value. */
+  private StartRefusal failure(String message) {
+    List<String> typed = new ArrayList<>(options.arguments());
+    typed.add(file().toString());
+    return new StartRefusal(
+        "--initial-restore has failed: " + TypedText.hide(message, SecretFilter.suspects(typed)));
+  }
+
+  private RestoredMember.Target soleMember(Path dataDir, String token) {
+    String members =
+        cluster.advertisedPeerUrls().stream()
+            .map(url -> cluster.self() + "=" + url)
+            .collect(Collectors.joining(","));
+    return new RestoredMember.Target(
+        new ClusterFounding.Origin(cluster.self(), members, token, peerUrls()),
+        dataDir,
+        Optional.empty(),
+        parts.backendStack().name(),
+        parts.chosen(Choice.CONSENSUS).name(),
+        Optional.empty());
   }
 
   private String peerUrls() {

@@ -12,6 +12,7 @@ import io.cairn.archive.replay.ArchivedState;
 import io.cairn.archive.replay.Catalog;
 import io.cairn.cli.command.BackendSource;
 import io.cairn.cli.command.ConsoleLog;
+import io.cairn.cli.command.OptionValues;
 import io.cairn.cli.command.ProgressLine;
 import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
@@ -67,13 +68,17 @@ public final class OpenArchive implements AutoCloseable {
     void run(OpenArchive archive) throws IOException, ToolException;
   }
 
+  private interface Query<T> {
+    T run(OpenArchive archive) throws IOException, ToolException;
+  }
+
   /** One read pass over the archive. */
   @FunctionalInterface
   interface Pass<T> {
     T run() throws IOException;
   }
 
-  private final ParseResult arguments;
+  private final OptionValues options;
   private final BackendSource.Archive archive;
   private final EventLog log;
   private final ProgressLine progress;
@@ -85,11 +90,13 @@ public final class OpenArchive implements AutoCloseable {
   private String stepName = "";
   private ProgressLine.@Nullable Step step;
 
-  private OpenArchive(ParseResult arguments, BackendSource.Archive archive, Terminal terminal) {
-    this.arguments = arguments;
+  /** Takes over {@code archive}, whose store it closes. */
+  public OpenArchive(
+      OptionValues options, BackendSource.Archive archive, EventLog log, ProgressLine progress) {
+    this.options = options;
     this.archive = archive;
-    this.log = new ConsoleLog(terminal.err());
-    this.progress = new ProgressLine(terminal.err(), new SystemTime());
+    this.log = log;
+    this.progress = progress;
   }
 
   /** Reads the records of a state, and returns its revision. */
@@ -115,8 +122,7 @@ public final class OpenArchive implements AutoCloseable {
       long clusterId,
       StateWork work)
       throws ToolException {
-    long[] revision = new long[1];
-    with(
+    return query(
         arguments,
         source,
         terminal,
@@ -125,11 +131,11 @@ public final class OpenArchive implements AutoCloseable {
           Point point = archive.select(reader, Selectors.AT).point();
           archive.progress.plan(2);
           try (ArchivedState state = archive.step("verifying", () -> reader.open(point))) {
-            revision[0] = archive.step("reading", () -> work.read(state.withoutHistory()));
+            long revision = archive.step("reading", () -> work.read(state.withoutHistory()));
+            archive.reportDamage(reader);
+            return revision;
           }
-          archive.reportDamage(reader);
         });
-    return revision[0];
   }
 
   /** Runs {@link ArchiveReader#history} on behalf of the cluster {@code clusterId}. */
@@ -140,17 +146,15 @@ public final class OpenArchive implements AutoCloseable {
       long clusterId,
       HistoryWork work)
       throws ToolException {
-    long[] revision = new long[1];
-    with(
+    return query(
         arguments,
         source,
         terminal,
         archive -> {
           ArchiveReader reader = archive.readerFor(clusterId);
           archive.progress.plan(1);
-          revision[0] = archive.step("reading", () -> work.read(reader));
+          return archive.step("reading", () -> work.read(reader));
         });
-    return revision[0];
   }
 
   /**
@@ -195,6 +199,20 @@ public final class OpenArchive implements AutoCloseable {
    */
   static void with(ParseResult arguments, BackendSource source, Terminal terminal, Work work)
       throws ToolException {
+    var _ =
+        query(
+            arguments,
+            source,
+            terminal,
+            archive -> {
+              work.run(archive);
+              return true;
+            });
+  }
+
+  private static <T> T query(
+      ParseResult arguments, BackendSource source, Terminal terminal, Query<T> query)
+      throws ToolException {
     List<String> flags =
         arguments.matchedOptions().stream()
             .filter(option -> option.longestName().startsWith(SERVER_PREFIX))
@@ -202,10 +220,11 @@ public final class OpenArchive implements AutoCloseable {
             .toList();
     try (OpenArchive archive =
         new OpenArchive(
-            arguments,
+            OptionValues.of(arguments),
             source.openArchive(flags, SharedOptions.path(arguments, SharedOptions.PLUGINS_DIR)),
-            terminal)) {
-      work.run(archive);
+            new ConsoleLog(terminal.err()),
+            new ProgressLine(terminal.err()::println, new SystemTime()))) {
+      return query.run(archive);
     } catch (FileSystemException e) {
       throw new ToolException(FileFailure.describe(e), e);
     } catch (IOException | StorageException | IllegalStateException e) {
@@ -228,15 +247,13 @@ public final class OpenArchive implements AutoCloseable {
       throw new ToolException(
           "there is no archive at '" + archive.url() + "'; use the --archive-url of the server");
     }
-    String given = arguments.matchedOptionValue(TIMELINE, "");
+    String given = options.text(TIMELINE);
     String wanted = given.equals("newest") ? newestOf(names) : given;
     if (!wanted.isEmpty() && !names.contains(wanted)) {
       throw new ToolException("the archive has no timeline '" + wanted + "'; it has " + names);
     }
     ArchiveKeys keys =
-        arguments.matchedOptionValue(ALLOW_UNENCRYPTED, false)
-            ? archive.keys().withUnencrypted()
-            : archive.keys();
+        options.isOn(ALLOW_UNENCRYPTED) ? archive.keys().withUnencrypted() : archive.keys();
     return (wanted.isEmpty() ? names : List.of(wanted))
         .stream().map(name -> new Timeline(archive.store(), name, keys)).toList();
   }
@@ -277,13 +294,13 @@ public final class OpenArchive implements AutoCloseable {
 
   /** Returns the snapshot selected by the command-line options. */
   Selection select(ArchiveReader reader, Selectors names) throws IOException, ToolException {
-    if (arguments.hasMatchedOption(names.time()) && arguments.hasMatchedOption(names.revision())) {
+    if (options.has(names.time()) && options.has(names.revision())) {
       throw new ToolException(
           names.time() + " and " + names.revision() + " are mutually exclusive",
           ToolException.ARGUMENTS);
     }
-    if (arguments.hasMatchedOption(names.time())) {
-      Instant time = TimeArgument.of(arguments, names.time());
+    if (options.has(names.time())) {
+      Instant time = TimeArgument.of(options.text(names.time()), names.time());
       Point point = reader.atTime(time.toEpochMilli(), System.currentTimeMillis());
       long endMillis = reader.newestMillis();
       if (endMillis < time.toEpochMilli()) {
@@ -295,8 +312,8 @@ public final class OpenArchive implements AutoCloseable {
       return new Selection(point, names.time() + " " + time);
     }
     Point point =
-        arguments.hasMatchedOption(names.revision())
-            ? reader.atRevision(SharedOptions.number(arguments, names.revision(), 0))
+        options.has(names.revision())
+            ? reader.atRevision(options.number(names.revision(), 0))
             : reader.newest();
     return new Selection(point, names.revision() + " " + point.revision());
   }

@@ -35,7 +35,10 @@ public final class TimeArgument {
 
   /** Parses the value of an option. */
   public static Instant of(ParseResult arguments, String option) throws ToolException {
-    String given = arguments.matchedOptionValue(option, "");
+    return of(arguments.matchedOptionValue(option, ""), option);
+  }
+
+  static Instant of(String given, String option) throws ToolException {
     try {
       return parse(
           given, Instant.now().truncatedTo(ChronoUnit.MILLIS), () -> LocalZone.of(System.getenv()));

@@ -2,8 +2,8 @@
 package io.cairn.cli.command;
 
 import io.cairn.spi.environment.TimeSource;
-import java.io.PrintStream;
 import java.util.Locale;
+import java.util.function.Consumer;
 
 /**
  * Prints the progress of a command's steps. Each step prints a line at its first progress report,
@@ -12,13 +12,13 @@ import java.util.Locale;
 public final class ProgressLine {
   private static final long SECOND_NANOS = 1_000_000_000;
 
-  private final PrintStream out;
+  private final Consumer<String> out;
   private final TimeSource time;
   private int steps;
   private int stepsBegun;
   private long dueNanos;
 
-  public ProgressLine(PrintStream out, TimeSource time) {
+  public ProgressLine(Consumer<String> out, TimeSource time) {
     this.out = out;
     this.time = time;
   }
@@ -35,7 +35,7 @@ public final class ProgressLine {
    */
   public void counted(long rows) {
     if (isDue()) {
-      out.println("counting: " + rows + " rows so far");
+      out.accept("counting: " + rows + " rows so far");
     }
   }
 
@@ -103,17 +103,18 @@ public final class ProgressLine {
     }
 
     private void print(long amount, String estimate) {
-      out.printf(
-          Locale.ROOT,
-          "%s: %d of %d %s (%d%%), step %d of %d%s%n",
-          name,
-          amount / unitSize,
-          total / unitSize,
-          unit,
-          amount == total ? 100 : 100 * amount / total,
-          number,
-          steps,
-          estimate);
+      out.accept(
+          String.format(
+              Locale.ROOT,
+              "%s: %d of %d %s (%d%%), step %d of %d%s",
+              name,
+              amount / unitSize,
+              total / unitSize,
+              unit,
+              amount == total ? 100 : 100 * amount / total,
+              number,
+              steps,
+              estimate));
     }
   }
 }

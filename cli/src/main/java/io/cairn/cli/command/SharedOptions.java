@@ -31,22 +31,7 @@ public final class SharedOptions {
    * Parses an option as a non-negative integer. Returns {@code absent} if the option was not given.
    */
   public static long number(ParseResult arguments, String name, long absent) throws ToolException {
-    if (!arguments.hasMatchedOption(name)) {
-      return absent;
-    }
-    String given = arguments.matchedOptionValue(name, "");
-    long number;
-    try {
-      number = Long.parseLong(given);
-    } catch (NumberFormatException e) {
-      number = -1;
-    }
-    if (number < 0) {
-      throw new ToolException(
-          "invalid argument \"%s\" for \"%s\" flag: it must be a non-negative integer"
-              .formatted(given, name));
-    }
-    return number;
+    return OptionValues.of(arguments).number(name, absent);
   }
 
   /** Creates a boolean option that never consumes the next argument, which may be a key. */

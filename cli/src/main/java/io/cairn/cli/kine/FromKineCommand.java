@@ -55,7 +55,7 @@ public final class FromKineCommand implements Command {
     var from = new ConnectionOptions(arguments, FROM);
     NewBackup backup = NewBackup.of(arguments);
     EventLog log = new ConsoleLog(terminal.err());
-    var progress = new ProgressLine(terminal.err(), new SystemTime());
+    var progress = new ProgressLine(terminal.err()::println, new SystemTime());
     progress.plan(3);
     try (CairnClient client = from.connect(from.urls(), TIMEOUT, TIMEOUT);
         var scratch = new ScratchEngine(arguments, backends, backup.directory(), log);

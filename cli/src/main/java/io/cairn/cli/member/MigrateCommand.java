@@ -60,7 +60,7 @@ public final class MigrateCommand implements Command {
     SharedOptions.require(arguments, SharedOptions.DATA_DIR, FROM, TO);
     String from = arguments.matchedOptionValue(FROM, "");
     String to = arguments.matchedOptionValue(TO, "");
-    ProgressLine progress = new ProgressLine(terminal.err(), new SystemTime());
+    ProgressLine progress = new ProgressLine(terminal.err()::println, new SystemTime());
     Migration migration =
         new Migration(
             Path.of(arguments.matchedOptionValue(SharedOptions.DATA_DIR, "")),

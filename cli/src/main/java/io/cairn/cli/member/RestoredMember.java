@@ -74,35 +74,51 @@ public final class RestoredMember {
   private final Optional<Path> walDir;
   private final FileDisk disk;
 
-  /** Reads and validates the options. The directory is not created yet. */
+  /**
+   * Describes the member to create.
+   *
+   * @param backend empty for the server's default, as is {@code consensus}
+   */
+  public record Target(
+      ClusterFounding.Origin origin,
+      Path dataDir,
+      Optional<Path> walDir,
+      String backend,
+      String consensus,
+      Optional<Path> pluginsDir) {
+    /** Reads the options of {@link RestoredMember#addOptions}. */
+    public static Target of(ParseResult arguments) {
+      String name = arguments.matchedOptionValue(NAME, NAME_DEFAULT);
+      return new Target(
+          new ClusterFounding.Origin(
+              name,
+              arguments.matchedOptionValue(CLUSTER, CLUSTER_DEFAULT),
+              arguments.matchedOptionValue(TOKEN, TOKEN_DEFAULT),
+              arguments.matchedOptionValue(ADVERTISED, ADVERTISED_DEFAULT)),
+          SharedOptions.path(arguments, SharedOptions.DATA_DIR).orElse(Path.of(name + ".etcd")),
+          SharedOptions.path(arguments, WAL_DIR),
+          arguments.matchedOptionValue(BACKEND, ""),
+          arguments.matchedOptionValue(CONSENSUS, ""),
+          SharedOptions.path(arguments, SharedOptions.PLUGINS_DIR));
+    }
+  }
+
+  /** Validates {@code target}. The directory is not created yet. */
   public RestoredMember(
-      ParseResult arguments,
+      Target target,
       BackendSource backends,
       ClusterFounding founding,
       EventLog log,
       ProgressLine progress)
       throws ToolException {
-    this.founding =
-        founding.withConsensus(
-            arguments.matchedOptionValue(CONSENSUS, ""),
-            SharedOptions.path(arguments, SharedOptions.PLUGINS_DIR));
+    this.founding = founding.withConsensus(target.consensus(), target.pluginsDir());
     this.log = log;
     this.progress = progress;
-    String name = arguments.matchedOptionValue(NAME, NAME_DEFAULT);
-    this.founders =
-        founding.decide(
-            new ClusterFounding.Origin(
-                name,
-                arguments.matchedOptionValue(CLUSTER, CLUSTER_DEFAULT),
-                arguments.matchedOptionValue(TOKEN, TOKEN_DEFAULT),
-                arguments.matchedOptionValue(ADVERTISED, ADVERTISED_DEFAULT)));
-    String chosen = arguments.matchedOptionValue(BACKEND, "");
-    this.backend =
-        backends.require(chosen, SharedOptions.path(arguments, SharedOptions.PLUGINS_DIR));
-    this.backendName = chosen.isEmpty() ? backend.descriptor().name() : chosen;
-    this.dataDir =
-        SharedOptions.path(arguments, SharedOptions.DATA_DIR).orElse(Path.of(name + ".etcd"));
-    this.walDir = SharedOptions.path(arguments, WAL_DIR);
+    this.founders = founding.decide(target.origin());
+    this.backend = backends.require(target.backend(), target.pluginsDir());
+    this.backendName = target.backend().isEmpty() ? backend.descriptor().name() : target.backend();
+    this.dataDir = target.dataDir();
+    this.walDir = target.walDir();
     this.disk = new FileDisk(dataDir.toAbsolutePath());
     refuseContent("data-dir", dataDir);
     if (walDir.isPresent()) {

@@ -52,6 +52,14 @@ final class InitialRestoreIT {
     assertThat(replaceValue("last", "a", restore)).isEqualTo("later");
     assertThatThrownBy(() -> start("b", restore)).hasMessageContaining("--initial-restore-id");
     assertThat(replaceValue("other", "b", restore, "--initial-restore-id=2")).isEqualTo("saved");
+
+    String bump = "--initial-restore-options=bump-revision=100,mark-compacted";
+    assertThatThrownBy(() -> start("c", restore, bump + "=maybe"))
+        .hasMessageContaining("--mark-compacted");
+    try (EmbeddedServer bumped = start("c", restore, bump)) {
+      assertThat(bumped.client().put("key", "next")).isEqualTo(103);
+    }
+    assertThat(directory).isDirectoryNotContaining("glob:**-probe");
   }
 
   @Test

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli.snapshot;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.cli.command.OptionValues;
+import io.cairn.cli.command.ProgressLine;
+import io.cairn.cli.command.ToolException;
+import io.cairn.cli.member.RestoredMember;
+import io.cairn.environment.FileFailure;
+import io.cairn.kernel.backup.BackupException;
+import io.cairn.kernel.backup.DatabaseReader;
+import io.cairn.restore.Backup;
+import io.cairn.restore.Restoration;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.storage.StorageException;
+import java.io.IOException;
+
+/** Restores a backup file, for {@code cairnutl} and for the server's first start. */
+public final class SnapshotRestore {
+  static final String SKIP_HASH_CHECK = "--skip-hash-check";
+  static final String BUMP = "--bump-revision";
+  static final String MARK_COMPACTED = "--mark-compacted";
+
+  private final String path;
+  private final long bump;
+  private final boolean skipsHash;
+
+  /** Validates the options. */
+  public SnapshotRestore(String path, OptionValues options) throws ToolException {
+    this.path = path;
+    this.bump = bump(options);
+    this.skipsHash = options.isOn(SKIP_HASH_CHECK);
+  }
+
+  /** Verifies the whole backup, and then creates {@code member} from it. */
+  public void into(RestoredMember member, EventLog log, ProgressLine progress)
+      throws ToolException {
+    log.info(
+        "restoring snapshot",
+        field("path", path),
+        field("data-dir", member.dataDir().toString()),
+        field("backend", member.backendName()));
+    try (BackupFile file = BackupFile.open(path)) {
+      progress.plan(skipsHash ? 3 : 4);
+      Backup backup =
+          Backup.open(
+              skipsHash
+                  ? DatabaseReader.open(file)
+                  : reading(file, progress, "verifying", () -> DatabaseReader.openVerified(file)));
+      judge(backup, log);
+      Restoration.Content content =
+          restore(new Restoration(backup, member.founders(), bump), file, member, progress);
+      log.info(
+          "restored snapshot",
+          field("path", path),
+          field("data-dir", member.dataDir().toString()),
+          field("backend", member.backendName()),
+          field("revision", content.revision()),
+          field("compact-revision", content.compactRevision()));
+    } catch (BackupException | StorageException | IllegalStateException e) {
+      throw new ToolException(e.getMessage(), e);
+    } catch (IOException e) {
+      throw new ToolException("cannot restore '" + path + "': " + FileFailure.describe(e), e);
+    }
+  }
+
+  private static Restoration.Content restore(
+      Restoration restoration, BackupFile file, RestoredMember member, ProgressLine progress)
+      throws IOException, ToolException {
+    Restoration.Content checked =
+        reading(file, progress, "checking", () -> restoration.check((_, _) -> {}));
+    ProgressLine.Step restoring = progress.rows("restoring", checked.rows());
+    return member.create(target -> {
+      if (!restoration.fill(target, (rows, _) -> restoring.at(rows)).equals(checked)) {
+        throw new BackupException("the file changed while it was read; restore again");
+      }
+      restoring.end();
+      return checked;
+    });
+  }
+
+  /** Runs a step that reads {@code file}, and reports the bytes read as its progress. */
+  private static <T> T reading(
+      BackupFile file, ProgressLine progress, String name, Reading<T> reading) throws IOException {
+    ProgressLine.Step step = progress.bytes(name, file.size());
+    file.onRead(step::add);
+    T result = reading.run();
+    file.onRead(_ -> {});
+    step.end();
+    return result;
+  }
+
+  private interface Reading<T> {
+    T run() throws IOException;
+  }
+
+  /** Logs the parts of a backup that are not restored or that need the operator's attention. */
+  private static void judge(Backup backup, EventLog log) {
+    if (!backup.unknownBuckets().isEmpty()) {
+      log.warn(
+          "some buckets of the backup are not restored", field("buckets", backup.unknownBuckets()));
+    }
+    if (!backup.alarms().isEmpty()) {
+      log.warn(
+          "the backup has active alarms; clear them with 'etcdctl alarm disarm'",
+          field("alarms", backup.alarms().stream().map(alarm -> alarm.kind().name()).toList()));
+    }
+  }
+
+  private static long bump(OptionValues options) throws ToolException {
+    long bump = options.number(BUMP, 0);
+    boolean marked = options.isOn(MARK_COMPACTED);
+    if (bump > 0 && !marked) {
+      throw new ToolException("--bump-revision requires --mark-compacted", ToolException.ARGUMENTS);
+    }
+    if (bump == 0 && marked) {
+      throw new ToolException(
+          "--mark-compacted requires --bump-revision > 0", ToolException.ARGUMENTS);
+    }
+    return bump;
+  }
+}
