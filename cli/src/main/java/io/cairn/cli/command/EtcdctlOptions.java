@@ -3,21 +3,31 @@ package io.cairn.cli.command;
 
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
+import io.cairn.client.ClientBuilder;
+import io.cairn.tls.ClientContexts;
+import io.cairn.tls.TlsOptions.Credentials;
 import java.io.Console;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
 /** The flags and variables with which etcdctl connects. A flag overrides its variable. */
 public final class EtcdctlOptions {
   private static final String ENDPOINTS = "ETCDCTL_ENDPOINTS";
-  private static final String ENDPOINTS_DEFAULT = "127.0.0.1:2379";
+  private static final String LOOPBACK = "127.0.0.1";
+  private static final String ENDPOINTS_DEFAULT = LOOPBACK + ":2379";
   private static final String PASSWORD = "ETCDCTL_PASSWORD";
+  private static final String CERT = "ETCDCTL_CERT";
+  private static final String KEY = "ETCDCTL_KEY";
+  private static final List<String> TLS_FILES = List.of("ETCDCTL_CACERT", CERT, KEY);
   private static final List<String> FLAGS =
       List.of(
           "endpoints",
@@ -27,16 +37,18 @@ public final class EtcdctlOptions {
           "user",
           "password",
           "dial-timeout",
-          "command-timeout");
+          "command-timeout",
+          "insecure-skip-tls-verify",
+          "insecure-transport");
 
   private final Map<String, String> variables = new HashMap<>(System.getenv());
 
-  public EtcdctlOptions(ParseResult arguments) {
+  public EtcdctlOptions(ParseResult arguments) throws ToolException {
+    OptionValues given = OptionValues.of(arguments);
     for (String flag : FLAGS) {
-      if (arguments.hasMatchedOption("--" + flag)) {
+      if (given.has("--" + flag)) {
         variables.put(
-            "ETCDCTL_" + flag.toUpperCase(Locale.ROOT).replace('-', '_'),
-            arguments.matchedOptionValue("--" + flag, ""));
+            "ETCDCTL_" + flag.toUpperCase(Locale.ROOT).replace('-', '_'), given.text("--" + flag));
       }
     }
   }
@@ -50,6 +62,12 @@ public final class EtcdctlOptions {
             SharedOptions.text("--cacert", "FILE", "The CA certificates that verify the members."))
         .addOption(SharedOptions.text("--cert", "FILE", "The client certificate."))
         .addOption(SharedOptions.text("--key", "FILE", "The key of that certificate."))
+        .addOption(
+            SharedOptions.toggle(
+                "--insecure-skip-tls-verify", "Accept any certificate of a member."))
+        .addOption(
+            SharedOptions.toggle(
+                "--insecure-transport", "If false, endpoints without a scheme use TLS."))
         .addOption(SharedOptions.text("--user", "NAME[:PASSWORD]", "The user who logs in."))
         .addOption(
             SharedOptions.text(
@@ -64,7 +82,7 @@ public final class EtcdctlOptions {
   }
 
   public List<String> urls() {
-    String given = variables.getOrDefault(ENDPOINTS, "");
+    String given = valueOf(ENDPOINTS);
     return Stream.of((given.isBlank() ? ENDPOINTS_DEFAULT : given).split(",", -1))
         .map(String::strip)
         .toList();
@@ -77,19 +95,56 @@ public final class EtcdctlOptions {
 
   /** Connects to one of the {@link #urls}. */
   public CairnClient connect(String url) throws ToolException {
-    variables.put(ENDPOINTS, url);
     promptForPassword();
+    List<String> urls =
+        Stream.of(url.split(",", -1)).filter(each -> !each.isEmpty()).map(this::completed).toList();
+    Map<String, String> settings = new HashMap<>(variables);
+    settings.put(ENDPOINTS, String.join(",", urls));
     try {
-      return CairnClient.builder().environment(variables).connect();
-    } catch (IllegalArgumentException | CairnException e) {
+      ClientBuilder client = CairnClient.builder();
+      if (valueOf("ETCDCTL_INSECURE_SKIP_TLS_VERIFY").matches("(?i)1|t|true")
+          && urls.stream().anyMatch(each -> each.startsWith("https:"))) {
+        client.sslContext(withoutVerification());
+        TLS_FILES.forEach(settings::remove);
+      }
+      return client.environment(settings).connect();
+    } catch (IOException | IllegalArgumentException | CairnException e) {
       throw new ToolException(e.getMessage(), e);
     }
   }
 
+  /** Adds the host and the scheme that etcdctl would assume. */
+  private String completed(String url) {
+    String withHost = url.replaceFirst("^(?<scheme>https?://)?:", "${scheme}" + LOOPBACK + ":");
+    boolean usesTls =
+        valueOf("ETCDCTL_INSECURE_TRANSPORT").matches("(?i)0|f|false")
+            || TLS_FILES.stream().anyMatch(name -> !valueOf(name).isEmpty());
+    return usesTls && !url.contains("://") ? "https://" + withHost : withHost;
+  }
+
+  private SSLContext withoutVerification() throws IOException, ToolException {
+    if (EtcdctlOptions.class.getResource("/io/cairn/tls/ClientContexts.class") == null) {
+      throw new ToolException("--insecure-skip-tls-verify needs a distribution with cairn-tls");
+    }
+    if (valueOf(CERT).isEmpty() != valueOf(KEY).isEmpty()) {
+      throw new ToolException("--cert and --key need each other");
+    }
+    return ClientContexts.read(
+        valueOf(CERT).isEmpty()
+            ? Optional.empty()
+            : Optional.of(new Credentials.Files(Path.of(valueOf(CERT)), Path.of(valueOf(KEY)))),
+        Optional.empty(),
+        true);
+  }
+
+  private String valueOf(String variable) {
+    return variables.getOrDefault(variable, "");
+  }
+
   /** As etcdctl does, asks for the password if only the name of a user is given. */
   private void promptForPassword() throws ToolException {
-    String user = variables.getOrDefault("ETCDCTL_USER", "");
-    if (user.isEmpty() || user.contains(":") || !variables.getOrDefault(PASSWORD, "").isEmpty()) {
+    String user = valueOf("ETCDCTL_USER");
+    if (user.isEmpty() || user.contains(":") || !valueOf(PASSWORD).isEmpty()) {
       return;
     }
     char[] typed =
