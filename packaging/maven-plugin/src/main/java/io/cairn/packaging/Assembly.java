@@ -49,24 +49,27 @@ final class Assembly {
   /**
    * Builds the parts that are out of date.
    *
-   * @return the warnings of the training run
+   * @return the warnings about system libraries, and those of the training run
    */
   List<String> run() throws IOException, InterruptedException {
     RuntimeImage runtime = RuntimeImage.of(recipe);
     Path stamp = target.resolve("cairn.inputs");
     String inputs = inputs(runtime);
-    List<String> warnings = List.of();
+    List<String> warnings = new ArrayList<>();
     if (holds(stamp, inputs) && isComplete()) {
       progress.accept("The distribution is up to date");
     } else {
       Files.deleteIfExists(stamp);
       writeFiles(runtime);
       writeRuntime(runtime);
+      SystemLibraries needed = SystemLibraries.of(home);
+      needed.write(home.resolve("share/REQUIREMENTS.txt"));
+      needed.findWarning().ifPresentOrElse(warnings::add, () -> progress.accept(needed.describe()));
       checkPlugins();
       // Only the packaged runtime can record its cache.
       if (recipe.format() != Format.NONE && recipe.foreignJdk().isEmpty()) {
         progress.accept("Recording the start-up cache");
-        warnings = StartupCache.record(home, recipe.trainingArguments(), programs);
+        warnings.addAll(StartupCache.record(home, recipe.trainingArguments(), programs));
       }
       if (recipe.format() != Format.NONE) {
         writeChecksums();

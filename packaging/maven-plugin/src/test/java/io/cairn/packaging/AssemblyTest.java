@@ -45,6 +45,7 @@ final class AssemblyTest {
   private final List<String> listing =
       new ArrayList<>(List.of("storage a", "consensus b", "transport c", "network d"));
   private Optional<Path> foreignJdk = Optional.empty();
+  private List<String> warnings = List.of();
   private boolean trainingFails;
 
   @BeforeEach
@@ -65,6 +66,18 @@ final class AssemblyTest {
       assertThat(index.getManifest().getMainAttributes().getValue("Class-Path"))
           .isEqualTo("store-1.jar codec-1.jar");
     }
+  }
+
+  @Test
+  void needsOfTheRuntimeAreStated() throws Exception {
+    assemble(Format.NONE);
+    assertThat(warnings).isEmpty();
+    Files.writeString(home("runtime/libjli.so"), "\0libz.so.1\0GLIBC_2.38\0GLIBC_2.4\0");
+
+    assemble(Format.DIRECTORY);
+
+    assertThat(warnings).singleElement().asString().contains("glibc 2.38", "zlib");
+    assertThat(home("share/REQUIREMENTS.txt")).content().contains("libc6 (>= 2.38)", "zlib1g");
   }
 
   @Test
@@ -323,7 +336,7 @@ final class AssemblyTest {
             List.of(),
             format,
             scratch.resolve("plugin.jar"));
-    new Assembly(recipe, scratch.resolve("target"), this::run, message -> {}).run();
+    warnings = new Assembly(recipe, scratch.resolve("target"), this::run, message -> {}).run();
     return runs;
   }
 

@@ -128,7 +128,7 @@ chmod -R u+rwX,go+rX,go-w "$new" || exit 1
 damaged=$(verify "$new")
 [ -z "$damaged" ] || fail "not installed, because files are damaged or missing; unpack the archive again:
 $damaged"
-"$new/bin/cairn" --help >/dev/null || fail 'not installed, because the server does not run on this machine'
+"$new/bin/cairn" --help >/dev/null || fail 'not installed, because the server does not run on this machine; see share/REQUIREMENTS.txt'
 
 if [ -d "$target" ]; then
   if [ -d "$target/plugins" ]; then
