@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.endtoend.install;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.endtoend.ServerProcess;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs the image's entry point with a given table of mounts, and {@code env} as the server. */
+final class EntryPointTest {
+  @TempDir Path directory;
+
+  @ParameterizedTest
+  @CsvSource({
+    "/data.etcd, entry --data-dir=data.etcd, --data-dir=/data.etcd",
+    "/data, entry etcd -data-dir ./data/one, --data-dir=/data/one",
+    "/var/lib/etcd, ETCD_DATA_DIR=one entry serve, --data-dir=/var/lib/etcd/one",
+    "/one.etcd, entry --name one, --data-dir=/one.etcd",
+    "/wal, entry --data-dir=/data --wal-dir=wal, --wal-dir=/wal",
+    "/data, entry --config-file=a.yaml, --data-dir=/data/yaml",
+    "/json.etcd, ETCD_CONFIG_FILE=a.json entry serve, --data-dir=/json.etcd"
+  })
+  void newStoreThatWouldMissItsVolumeIsRefused(String volume, String command, String advice)
+      throws Exception {
+    Files.writeString(directory.resolve("a.yaml"), "data-dir: data/yaml # a comment\nwal-dir:\n");
+    Files.writeString(directory.resolve("a.json"), "{\"name\": \"json\", \"data-dir\": \"\"}");
+
+    var ended = run(volume, command);
+
+    assertThat(ended.exitCode()).isOne();
+    assertThat(ended.lines()).singleElement().asString().contains(advice + ",");
+  }
+
+  @Test
+  void existingDataIsUsedWithAWarning() throws Exception {
+    Files.createDirectories(directory.resolve("data/member"));
+
+    var ended = run("/data", "entry --data-dir=data");
+
+    assertThat(ended.exitCode()).isZero();
+    assertThat(ended.lines()).anyMatch(line -> line.contains("'/data'"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "/data, entry etcd --data-dir=data.etcd, false",
+    "/default.etcd, entry serve, true",
+    "/bitnami/etcd, entry etcd --name=a, true",
+    "/data, ALLOW_NONE_AUTHENTICATION=yes entry etcd, true",
+    "/bitnami/etcd, entry etcd --listen-client-urls=http://127.0.0.1:1, false"
+  })
+  void listenAddressIsThatOfTheReplacedImage(String volume, String command, boolean isPublic)
+      throws Exception {
+    var ended = run(volume, command);
+
+    assertThat(ended.exitCode()).isZero();
+    assertThat(ended.lines().contains("ETCD_LISTEN_CLIENT_URLS=http://0.0.0.0:2379"))
+        .isEqualTo(isPublic);
+  }
+
+  private ServerProcess.Ended run(String volume, String command) throws Exception {
+    Files.writeString(directory.resolve("mounts"), "overlay / rw\ndisk " + volume + " rw\n");
+    Files.writeString(
+        directory.resolve("entry"),
+        Files.readString(ServerProcess.launcher().resolveSibling("../share/container/etcd"))
+            .replace("/proc/self/mounts", "mounts")
+            .replace("/var/lib/cairn", "'" + directory.toRealPath() + "'")
+            .replace("/opt/cairn/bin/cairn \"$@\"", "/usr/bin/env"));
+    return ServerProcess.run(
+        directory, Map.of(), List.of("/bin/sh", "-c", command.replace("entry", "/bin/sh entry")));
+  }
+}
