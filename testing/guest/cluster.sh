@@ -31,7 +31,7 @@ send_image() {
 # Builds the Containerfile of a distribution: send_cairn DIRECTORY TAG
 # Like the distroless image, its base has libraries but no programs.
 send_cairn() {
-  from_packages libraries '' base-files libc6 libgcc-s1 libstdc++6 netbase
+  from_packages libraries '' base-files libc6 libgcc-s1 libstdc++6 netbase zlib1g
   from_packages shell 'COPY files/bin/dash /usr/bin/dash' dash
   buildah build --quiet --isolation=chroot --pull-never --tag cairn --build-arg BASE=localhost/libraries \
     --build-arg SHELL_BASE=localhost/shell --file "$1/share/container/Containerfile" "$1"

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The image runs read-only, as an unprivileged user, on a base image that has only two libraries.
+ * The image runs read-only, as an unprivileged user, on a base image that has only a few libraries.
  */
 @Concurrent
 final class ContainerIT {
@@ -31,6 +31,8 @@ final class ContainerIT {
     ContainerImage image = image();
     takesThePlaceOfEtcds(image);
     takesThePlaceOfBitnamis(image);
+    refusesARestoreWithoutAPlaceForItsReceipt(image);
+    passesUsualHealthChecks(image);
     List<ServerProcess> servers = new ArrayList<>();
 
     try {
@@ -130,6 +132,52 @@ final class ContainerIT {
     }
     health.add("--dial-timeout=1s");
     assertThat(run(health).exitCode()).isOne();
+  }
+
+  /** The file is not a backup, so an attempt to restore it would fail with another message. */
+  private void refusesARestoreWithoutAPlaceForItsReceipt(ContainerImage image) throws Exception {
+    var ended =
+        run(
+            image.command(
+                image.newVolume(folder.resolve("restore")),
+                "--initial-restore=/opt/cairn/LICENSE",
+                "--listen-client-urls=http://127.0.0.1:0",
+                "--advertise-client-urls=http://127.0.0.1:0",
+                "--listen-peer-urls=http://127.0.0.1:0"));
+
+    assertThat(ended.lines()).anyMatch(line -> line.contains("'/opt/cairn'; mount a writable"));
+  }
+
+  private void passesUsualHealthChecks(ContainerImage image) throws Exception {
+    Path volume = image.newVolume(folder.resolve("health"));
+    int port = ServerProcess.freePort(InetAddress.getLoopbackAddress());
+    String secure = "127.0.0.1:" + ServerProcess.freePort(InetAddress.getLoopbackAddress());
+    List<String> serve =
+        image.command(
+            volume,
+            "--auto-tls",
+            "--listen-client-urls=http://127.0.0.1:" + port + ",https://" + secure,
+            "--advertise-client-urls=https://" + secure,
+            "--listen-peer-urls=http://127.0.0.1:0");
+    String check = "etcdctl endpoint health --endpoints=";
+
+    try (ServerProcess server = ServerProcess.prepare(serve, port, folder.resolve("health.log"))) {
+      server.launch();
+      server.awaitReady();
+
+      for (String script :
+          List.of(
+              "CAIRN_JAVA_OPTIONS='-Xms512m -XX:+UseZGC' " + check + ":" + port,
+              check + "https://" + secure + " --insecure-skip-tls-verify",
+              "ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true "
+                  + check
+                  + secure
+                  + " --insecure-transport=false",
+              "! " + check + "https://" + secure + " --dial-timeout=3s")) {
+        var ended = run(image.command(volume, "sh", "-c", script));
+        assertThat(ended.exitCode()).as("%s: %s", script, ended).isZero();
+      }
+    }
   }
 
   private static ServerProcess.Ended run(List<String> command) throws Exception {

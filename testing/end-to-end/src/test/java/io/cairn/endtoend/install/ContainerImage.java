@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A directory built from the steps of a {@code Containerfile}, together with that file's container
- * settings. Like the smallest real images, the base image has only the C and C++ libraries. A step
- * that copies from another image copies from this machine instead.
+ * settings. Like the smallest real images, the base image has only the C and C++ libraries and
+ * zlib. A step that copies from another image copies from this machine instead.
  */
 final class ContainerImage {
   private static final String PATH = "PATH";
@@ -36,7 +36,8 @@ final class ContainerImage {
       mkdir -p "$1/usr/bin" "$1/usr/lib" "$1/usr/lib64" "$1/etc" "$1/proc" "$1/dev" "$1/tmp"
       for folder in bin lib lib64; do ln -s "usr/$folder" "$1/$folder"; done
       echo '127.0.0.1 localhost' >"$1/etc/hosts"
-      dpkg -L libc6 libgcc-s1 libstdc++6 | grep '^/[a-z/]*lib.*[.]so' | while read -r file; do
+      dpkg -L libc6 libgcc-s1 libstdc++6 zlib1g |
+        grep '^/[a-z/]*lib.*[.]so' | while read -r file; do
         target=$1/usr/${file#/usr}
         mkdir -p "${target%/*}"
         if [ -f "$file" ]; then cp -pL "$file" "$target"; fi
@@ -102,6 +103,10 @@ final class ContainerImage {
     switch (instruction) {
       case "ARG", "FROM" -> {} // The base is here already.
       case "COPY" -> copy(rest, context);
+      case "RUN" ->
+          shell(
+              "exec \"$@\"",
+              commandOf(Path.of(root + setting("VOLUME")), words(rest)).toArray(String[]::new));
       case "ENV" -> environment.put(rest.split("=", 2)[0], rest.split("=", 2)[1]);
       case "CMD", "ENTRYPOINT", "EXPOSE", "USER", "VOLUME", "WORKDIR" ->
           settings.put(instruction, rest);
