@@ -30,7 +30,6 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
-import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
@@ -155,7 +154,7 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
   private void take(ChannelHandlerContext context, HttpObject part) {
     try {
       if (part.decoderResult().isFailure()) {
-        refuseUnreadable(context, part.decoderResult().cause());
+        refuseUnreadable(context, part);
       } else if (part instanceof HttpRequest request) {
         begin(context, request);
       } else if (part instanceof HttpContent content) {
@@ -197,15 +196,11 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
     served.begin();
   }
 
-  private void refuseUnreadable(ChannelHandlerContext context, Throwable cause) {
+  private void refuseUnreadable(ChannelHandlerContext context, HttpObject part) {
     if (state == State.DISCARDING || (inFlight != null && inFlight.request.response().hasBegun())) {
       closeGracefully(context);
     } else {
-      refuse(
-          context,
-          cause instanceof TooLongHttpHeaderException
-              ? HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE
-              : HttpResponseStatus.BAD_REQUEST);
+      refuse(context, RequestDecoder.errorOfUnreadable(part));
     }
   }
 

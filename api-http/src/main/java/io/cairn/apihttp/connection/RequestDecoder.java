@@ -11,6 +11,7 @@ import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -128,12 +129,24 @@ final class RequestDecoder extends HttpRequestDecoder {
     if (expected != null && !HttpHeaderValues.CONTINUE.contentEqualsIgnoreCase(expected)) {
       return HttpResponseStatus.EXPECTATION_FAILED;
     }
-    // A proxy could frame the request by another of several lines (RFC 9112, 6.3).
+    return hasUnknownEncoding(request) ? HttpResponseStatus.NOT_IMPLEMENTED : null;
+  }
+
+  /** Returns the status for a part that Netty has rejected. */
+  static HttpResponseStatus errorOfUnreadable(HttpObject part) {
+    if (part.decoderResult().cause() instanceof TooLongHttpHeaderException) {
+      return HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE;
+    }
+    return part instanceof HttpRequest request && hasUnknownEncoding(request)
+        ? HttpResponseStatus.NOT_IMPLEMENTED
+        : HttpResponseStatus.BAD_REQUEST;
+  }
+
+  /** All lines count, because a proxy could frame the request by any of them (RFC 9112, 6.3). */
+  private static boolean hasUnknownEncoding(HttpRequest request) {
     List<String> encodings = request.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING);
-    return encodings.isEmpty()
-            || HttpHeaderValues.CHUNKED.contentEqualsIgnoreCase(String.join(",", encodings))
-        ? null
-        : HttpResponseStatus.NOT_IMPLEMENTED;
+    return !encodings.isEmpty()
+        && !HttpHeaderValues.CHUNKED.contentEqualsIgnoreCase(String.join(",", encodings));
   }
 
   /**
