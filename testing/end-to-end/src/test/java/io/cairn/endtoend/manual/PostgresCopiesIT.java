@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands of {@code postgres-copies.md}, on a store that the first release has written. */
+/** The commands of {@code postgres-recovery.md}, on a store that the first release has written. */
 final class PostgresCopiesIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
@@ -33,7 +33,7 @@ final class PostgresCopiesIT {
 
   @TempDir Path directory;
   @AutoClose private final PostgresServer database = PostgresServer.start();
-  private final ManualPage page = ManualPage.read("operate/postgres-copies.md");
+  private final ManualPage page = ManualPage.read("operate/postgres-recovery.md");
   private final int clientPort = ServerProcess.freePort(InetAddress.getLoopbackAddress());
   private final int peerPort = ServerProcess.freePort(InetAddress.getLoopbackAddress());
 
