@@ -47,7 +47,7 @@ final class OperatingGuideIT {
       }
       machines.addBlock(
           commands
-              .replace("--deleted 1873002", "--deleted $((kept + 1))")
+              .replace("--deleted 45", "--deleted $((kept + 1))")
               .replace("/tmp/cairn-undo-", "cairn-undo-"));
     }
 
