@@ -30,11 +30,11 @@ import io.cairn.kernel.inspection.Changes;
 import io.cairn.kernel.inspection.RevisionClock;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.Refusal;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -123,34 +123,24 @@ public final class UndoCommand implements Command {
       var list = new ChangeList(keys, until);
       Changes found = list.changes(source.replay(0, until, list), rows);
       if (source.equals(cluster)) {
-        found =
-            new Changes(
-                found.revision(),
-                found.oldestRevision(),
-                dated(found.deletions(), cluster.client()),
-                dated(found.puts(), cluster.client()));
+        found = dated(found, cluster.client());
       }
       report.list(found, list.namespaceDeletion().orElse(null));
     }
   }
 
   /** Adds the times, which a watch does not report. */
-  private static List<Changes.Burst> dated(List<Changes.Burst> rows, CairnClient client)
-      throws ToolException {
-    List<Changes.Burst> dated = new ArrayList<>();
-    for (Changes.Burst row : rows) {
-      long lastAge = Inquiries.ask(client, new Question.Age(row.lastRevision()), Long.class);
-      long firstAge = Inquiries.ask(client, new Question.Age(row.firstRevision()), Long.class);
-      dated.add(
-          new Changes.Burst(
-              row.firstRevision(),
-              row.lastRevision(),
-              firstAge,
-              lastAge,
-              row.changes(),
-              row.key()));
+  private static Changes dated(Changes changes, CairnClient client) throws ToolException {
+    try {
+      return changes.withAges(
+          Inquiries.ask(client, new Question.Ages(changes.bounds()), long[].class));
+    } catch (ToolException e) {
+      if (e.refusal() instanceof Reason.Refused(Refusal code, String _)
+          && code == Refusal.INVALID_ARGUMENT) {
+        return changes; // A member of R5 does not know the question.
+      }
+      throw e;
     }
-    return dated;
   }
 
   private static void undo(Planner planner, UndoOptions options, UndoReport report)

@@ -79,6 +79,7 @@ public final class InspectionJson {
       case Question.Top top -> top.order() != null;
       case Question.Revision(long ageMillis) -> ageMillis >= 0;
       case Question.Age _ -> true;
+      case Question.Ages(var revisions) -> revisions != null && !revisions.contains(null);
     };
   }
 

@@ -3,6 +3,7 @@ package io.cairn.cli.inspection;
 
 import io.cairn.spi.store.Footprint;
 import io.cairn.spi.store.KeyRange;
+import java.util.List;
 
 /** A request to a member. The field {@code ask} of its JSON has the name of the record. */
 public sealed interface Question {
@@ -30,6 +31,9 @@ public sealed interface Question {
    * Asks for the age of a revision in milliseconds. The response is -1 if the member does not know.
    */
   record Age(long revision) implements Question {}
+
+  /** Asks for the age of each revision, as the member that applied it first knows it. */
+  record Ages(List<Long> revisions) implements Question {}
 
   /** Asks for the {@link Load} of the cluster. */
   record Top(int seconds, Load.Order order, int limit) implements Question {}

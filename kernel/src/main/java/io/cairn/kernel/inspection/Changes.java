@@ -6,8 +6,12 @@ import io.cairn.kernel.index.IndexReader;
 import io.cairn.kernel.state.StateView;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.PrimitiveIterator;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * The changes of a range that the history can undo. Changes that lie close together form a burst.
@@ -63,5 +67,33 @@ public record Changes(long revision, long oldestRevision, List<Burst> deletions,
     }
     int wanted = Math.clamp(burstsMax, 1, BURSTS_MAX);
     return new Changes(view.state().revision(), oldest, deletions.list(wanted), puts.list(wanted));
+  }
+
+  /** The first and the last revision of each burst. */
+  public List<Long> bounds() {
+    return Stream.concat(deletions.stream(), puts.stream())
+        .flatMap(burst -> Stream.of(burst.firstRevision(), burst.lastRevision()))
+        .toList();
+  }
+
+  /** Replaces the ages, which are given in the order of {@link #bounds}. */
+  public Changes withAges(long[] millis) {
+    PrimitiveIterator.OfLong ages = LongStream.of(millis).iterator();
+    return new Changes(revision, oldestRevision, dated(deletions, ages), dated(puts, ages));
+  }
+
+  private static List<Burst> dated(List<Burst> bursts, PrimitiveIterator.OfLong ages) {
+    List<Burst> dated = new ArrayList<>();
+    for (Burst each : bursts) {
+      dated.add(
+          new Burst(
+              each.firstRevision(),
+              each.lastRevision(),
+              ages.nextLong(),
+              ages.nextLong(),
+              each.changes(),
+              each.key()));
+    }
+    return dated;
   }
 }

@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * Responds to the questions of {@code cairnutl} and the console, with the help of the other
@@ -90,6 +91,9 @@ final class Inspector {
               case Question.Top top -> CompletableFuture.completedFuture(ownLoad(top.seconds()));
               case Question.Revision(long age) ->
                   CompletableFuture.completedFuture(clock.revisionAt(age));
+              case Question.Ages(var revisions) ->
+                  CompletableFuture.completedFuture(
+                      revisions.stream().mapToLong(clock::ageMillis).toArray());
               case Question.Usage _, Question.History _, Question.Age _ ->
                   StoreFutures.refused(new Reason.PermissionDenied());
             });
@@ -116,6 +120,7 @@ final class Inspector {
       case Question.History history -> changes(caller, history);
       case Question.Age(long revision) ->
           CompletableFuture.completedFuture(clock.ageMillis(revision));
+      case Question.Ages(var revisions) -> agesOf(revisions);
       // A member that was catching up at the time knows too low a revision.
       case Question.Revision _ ->
           askAll(
@@ -142,7 +147,27 @@ final class Inspector {
                     caller,
                     history.range(),
                     false,
-                    view -> Changes.read(view, history.range(), until, history.limit(), clock)));
+                    view -> Changes.read(view, history.range(), until, history.limit(), clock)))
+        .thenCompose(changes -> agesOf(changes.bounds()).thenApply(changes::withAges));
+  }
+
+  /** A member that has caught up knows only when it did so. */
+  private CompletableFuture<long[]> agesOf(List<Long> revisions) {
+    long askedNanos = meter.now();
+    return askAll(
+        new Question.Ages(revisions),
+        long[].class,
+        (known, silent) -> {
+          long waited =
+              silent.isEmpty() ? 0 : TimeUnit.NANOSECONDS.toMillis(meter.now() - askedNanos);
+          return IntStream.range(0, revisions.size())
+              .mapToLong(i ->
+                  known.stream()
+                      .mapToLong(ages -> ages[i])
+                      .reduce(RevisionClock.UNKNOWN, Math::max))
+              .map(age -> age == RevisionClock.UNKNOWN ? age : age + waited)
+              .toArray();
+        });
   }
 
   /** Asks every member, and combines the responses and the names of the silent members. */

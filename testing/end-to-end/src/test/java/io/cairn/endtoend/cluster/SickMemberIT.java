@@ -8,13 +8,18 @@ import com.google.protobuf.ByteString;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.apiprotos.etcdserverpb.WatchCreateRequest;
+import io.cairn.cli.inspection.InspectionJson;
+import io.cairn.cli.inspection.Question;
 import io.cairn.client.CairnClient;
 import io.cairn.client.Lock;
 import io.cairn.client.OutcomeUnknownException;
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.GrpcClient;
 import io.cairn.endtoend.WatchCall;
+import io.cairn.kernel.inspection.Changes;
+import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.KeyRange;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import java.net.URI;
@@ -91,6 +96,31 @@ final class SickMemberIT {
 
     assertThat(health.next().getStatus()).isEqualTo(ServingStatus.SERVING);
     assertThat(go.kv().range(GET).getCount()).as("the refused put").isZero();
+  }
+
+  @Test
+  void memberThatHasCaughtUpDatesChangesAsItsPeersDo() throws Exception {
+    ClusterMember late = cluster.follower();
+    ClusterMember leader = cluster.leader();
+    late.stop();
+    var _ =
+        leader.client().kv().put(PUT.toBuilder().setKey(ByteString.copyFromUtf8("missed")).build());
+    long writtenNanos = System.nanoTime();
+    late.start();
+
+    try (CairnClient client = CairnClient.builder().endpoints(late.endpoint()).connect()) {
+      long ageMillis = Duration.ofNanos(System.nanoTime() - writtenNanos).toMillis();
+      var question = new Question.History(KeyRange.single(Bytes.utf8("missed")), 0, 1);
+      Bytes response =
+          client
+              .store()
+              .inspect(Caller.LOCAL, InspectionJson.encode(question))
+              .toCompletableFuture()
+              .join();
+
+      assertThat(InspectionJson.decode(response, Changes.class).puts().getFirst().firstAgeMillis())
+          .isGreaterThanOrEqualTo(ageMillis);
+    }
   }
 
   @Test
