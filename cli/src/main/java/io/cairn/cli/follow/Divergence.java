@@ -16,9 +16,10 @@ final class Divergence extends ToolException {
   private Divergence(String cause, boolean suggestsForeignWrite) {
     super(
         cause
-            + ". The source's data is unchanged. If the clients use the source, save what they have"
-            + " written to the target, and restore it from a new backup. If they have moved, a"
-            + " restore would discard their writes: keep the target, and leave the source stopped");
+            + ". The source's data is unchanged. If the clients use the source, repeat there the"
+            + " writes that you need from the target. Then stop the target, and restore it from a"
+            + " new backup. If the clients have moved, stop the source instead, and see 'Start"
+            + " again' in docs/operate/migrate.md");
     this.suggestsForeignWrite = suggestsForeignWrite;
   }
 

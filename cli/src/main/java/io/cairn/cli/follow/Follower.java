@@ -83,7 +83,7 @@ public final class Follower {
       switched = switchOver(tasks);
     } catch (Divergence e) {
       if (e.suggestsForeignWrite()) {
-        new Quarantine(source.cluster(), target.cluster(), copy.claim, retries, out).impose();
+        new Quarantine(source, target, copy.claim, retries).impose(out);
       }
       throw e;
     } finally {

@@ -38,7 +38,7 @@ final class ForeignWrites {
       explained = Math.min(actual, source.revision());
     } catch (StepFailure failure) {
       throw new ToolException(
-          "this command has not written revision %d of the target, and cannot compare it (%s). It has stopped renewing the target's leases. If clients have moved to the target, leave the source stopped; otherwise follow again"
+          "this command has not written revision %d of the target, and cannot compare it (%s). It has stopped renewing the target's leases. If clients have moved to the target, make sure that the source is stopped. Otherwise follow again at once, because both clusters may be accepting writes"
               .formatted(actual, failure.getMessage()),
           failure);
     }

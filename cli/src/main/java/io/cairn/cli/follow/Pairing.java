@@ -107,7 +107,7 @@ record Pairing(Side source, Side target, Claim claim, Fence fence) {
             Stream.concat(urls.stream(), target.access().urls().stream()).toList());
     if (!known.isEmpty() && !acceptsKnownUrls) {
       throw new ToolException(
-          "the target listens at %s, which a migration's plan gave to the source. Clients that refresh their member list may have learnt that, and would write to both clusters. Restart the target on ports that neither cluster has advertised. If no client can know these, add %s=%s"
+          "the target listens at %s, where the other cluster listened during the first move. Clients that refresh their member list may have learnt that, and would write to both clusters. Restart the target on ports that neither cluster has advertised. If no client can know these, add %s=%s"
               .formatted(String.join(", ", known), FollowCommand.ACCEPT, Finding.KNOWN_URLS));
     }
     if (target.describe(target.leases()).stream().anyMatch(lease -> lease.ttlSeconds() <= 0)) {

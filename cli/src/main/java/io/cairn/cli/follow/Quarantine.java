@@ -9,17 +9,36 @@ import io.cairn.spi.store.KeyValue;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Blocks a copy that has taken writes of its own, and lists those writes. */
-record Quarantine(Side source, Side target, Claim claim, Retries retries, PrintStream out) {
+final class Quarantine {
+  private static final Duration USE_TIMEOUT = Duration.ofSeconds(5);
   private static final int ATTEMPTS = 3;
   private static final int LINES_MAX = 1_000;
   private static final Duration EVENT_TIMEOUT = Duration.ofSeconds(30);
 
+  private final Members sources;
+  private final Members targets;
+  private final Side source;
+  private final Side target;
+  private final Claim claim;
+  private final Retries retries;
+
+  Quarantine(Members sources, Members targets, Claim claim, Retries retries) {
+    this.sources = sources;
+    this.targets = targets;
+    this.claim = claim;
+    this.retries = retries;
+    source = sources.cluster();
+    target = targets.cluster();
+  }
+
   /** Prints what it could not do, because the divergence is the command's error. */
-  void impose() throws InterruptedException {
+  void impose(PrintStream out) throws InterruptedException {
     try {
       // Only a cluster that a run has followed is known to be the copy.
       if (!retries.attempts(ATTEMPTS, target::marks).contains(Claim.LEASE)) {
@@ -40,24 +59,35 @@ record Quarantine(Side source, Side target, Claim claim, Retries retries, PrintS
   }
 
   /**
-   * If nobody was following, or the source does not serve, the clients may have moved on purpose.
+   * The clients may have moved on purpose, so a run that was not following needs proof that they
+   * have not.
    */
-  private String block() throws InterruptedException {
+  private String block() throws ToolException, InterruptedException {
     Alarm fence = Fence.quarantining(target);
     if (!target.alarms().contains(fence)) {
       if (source.alarms().stream().anyMatch(alarm -> alarm.kind() == Alarm.Kind.CORRUPT)
-          || !claim.isOwn()) {
+          || !(claim.isOwn() || isSourceInUse())) {
         return "The target is not blocked, because the clients may have moved there. Stop the"
-                   + " cluster that they are not to use.";
+            + " cluster that they are not to use.";
       }
       var _ =
           target.await(
               target.store().maintenance().alarm(Caller.LOCAL, Alarm.Action.ACTIVATE, fence));
     }
-    return "The target is blocked, so that only the source confirms writes. To keep the target"
-               + " instead, stop the source and run:\n"
-               + "  "
-        + target.access().etcdctl("alarm disarm");
+    return "The target is blocked with a CORRUPT alarm, so that only the source confirms writes. It"
+               + " lacks the source's newer ones.";
+  }
+
+  /** Deletions prove nothing, because the leases of an abandoned cluster expire. */
+  private boolean isSourceInUse() throws ToolException, InterruptedException {
+    try (var feed = new RevisionFeed(retries.host(), source, source.revision())) {
+      for (Revision next; (next = feed.poll(USE_TIMEOUT)) != null; ) {
+        if (next.puts().findAny().isPresent()) {
+          return true;
+        }
+      }
+      return false;
+    }
   }
 
   /**
@@ -67,7 +97,12 @@ record Quarantine(Side source, Side target, Claim claim, Retries retries, PrintS
   private List<String> list() throws ToolException, InterruptedException {
     long end = target.revision();
     long sourceEnd = source.revision();
-    long common = findCommon(Math.min(end, sourceEnd));
+    long newest = Math.min(end, sourceEnd);
+    long oldest = oldestKept(newest);
+    long guess = findMatch(oldest, newest);
+    // Equal events prove nothing about earlier ones: a heartbeat can reach both sides.
+    long common = guess > oldest && haveEqualHashes(guess) ? guess : oldest;
+    long first = end + 1;
     List<String> lines = new ArrayList<>();
     try (var copies = new RevisionFeed(retries.host(), target, common);
         var originals = new RevisionFeed(retries.host(), source, common)) {
@@ -78,6 +113,7 @@ record Quarantine(Side source, Side target, Claim claim, Retries retries, PrintS
         if (original != null && original.operations().equals(copy.operations())) {
           original = original.number() < sourceEnd ? next(originals) : null;
         } else {
+          first = Math.min(first, number);
           copy.changes().stream()
               .limit(LINES_MAX - (long) lines.size())
               .map(Quarantine::describe)
@@ -89,29 +125,48 @@ record Quarantine(Side source, Side target, Claim claim, Retries retries, PrintS
         "Changes after revision %d that only the target has: %d%s"
             .formatted(common, lines.size(), lines.size() < LINES_MAX ? "" : " or more"));
     lines.add(
-        "This shows all its changes from there on, with their values:\n  "
-            + target.access().etcdctl("watch --prefix '' --rev " + (common + 1)));
+        "This shows their values, among any that were replayed:\n  "
+            + target.access().etcdctl("watch --prefix '' --write-out json --rev " + first));
+    if (common == oldest && oldest > 1) {
+      lines.add("Whether earlier revisions differ is unknown, because they are compacted.");
+    }
     return lines;
   }
 
-  /**
-   * Returns a revision that both sides share, or else the oldest from which they can be compared.
-   */
-  private long findCommon(long newest) throws ToolException, InterruptedException {
+  /** Returns a recent revision with the same events on both sides, or else {@code oldest}. */
+  private long findMatch(long oldest, long newest) throws ToolException, InterruptedException {
     long revision = newest;
     for (long step = 1;
-        isKept(revision - 1) && !read(source, revision).equals(read(target, revision));
+        revision > oldest && !read(source, revision).equals(read(target, revision));
         step *= 2) {
-      while (step > 1 && !isKept(revision - step)) {
-        step /= 2;
-      }
-      revision -= step;
+      revision = Math.max(oldest, revision - step);
     }
     return revision;
   }
 
-  private boolean isKept(long revision) throws InterruptedException {
-    return revision > 0 && !source.isCompacted(revision) && !target.isCompacted(revision);
+  private boolean haveEqualHashes(long revision) throws ToolException, InterruptedException {
+    Set<Integer> hashes = new HashSet<>();
+    for (Members cluster : List.of(sources, targets)) {
+      var _ = cluster.count();
+      Side member = cluster.serving().getFirst();
+      hashes.add(
+          member.awaitScan(member.store().maintenance().hashKv(Caller.LOCAL, revision)).hash());
+    }
+    return hashes.size() == 1;
+  }
+
+  /** The oldest revision that neither side has compacted, but at most {@code newest}. */
+  private long oldestKept(long newest) throws InterruptedException {
+    long low = 1;
+    for (long high = newest; low < high; ) {
+      long middle = (low + high) >>> 1;
+      if (source.isCompacted(middle) || target.isCompacted(middle)) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
   }
 
   private Revision read(Side side, long revision) throws ToolException, InterruptedException {

@@ -378,10 +378,22 @@ final class FollowIT {
     followAndStop();
     cairn.write(put("stray", 0));
     etcd.write(put("regular", 0));
+    // The newest revisions are equal, which must not hide the one before.
+    List.of(etcd, cairn).forEach(side -> side.write(put("heartbeat", 0)));
 
     assertRefused("hashes differ", "written to the target");
     test.follow(etcd, cairn).await("22  PUT  stray");
     assertThat(cairn.isFenced()).as("the clients may have moved meanwhile").isFalse();
+
+    Tool later = test.follow(etcd, cairn);
+    Eventually.holds(
+        "the fence of the target",
+        Tool.TIMEOUT,
+        () -> {
+          etcd.write(put("busy", 0));
+          return cairn.isFenced();
+        });
+    later.await("22  PUT  stray");
   }
 
   @Test
