@@ -89,7 +89,9 @@ async function checked({isNamespace, signal}, steps, current) {
     if (hasEnded.get(former?.lease)) {
       step.outcome = 'ended';
     }
-    if (isOpaque(fromBase64(former?.value))) {
+    const value = fromBase64(former?.value);
+    step.isObject = isOpaque(value) || Boolean(kubernetes(value));
+    if (isOpaque(value)) {
       warnings.push({key, outcome: 'opaque'});
     }
     if (step.isOutdated) {

@@ -23,7 +23,7 @@ const OUTCOMES = {
   conflict: ['Skipped, because they have changed since'],
   ended: ['Skipped, because their lease has ended'],
   lock: ['Skipped, because they are named after their lease, like the keys of a lock'],
-  later: ['Not restored, because later revisions deleted them'],
+  later: ['Not restored, because they were deleted after these revisions'],
   missed: ['Not restored, because they were created after that state; undo their deletion instead'],
   outdated: ['Warning: these had a newer value when they were deleted; undo their deletion instead'],
   opaque: ['Warning: these are encrypted or CBOR, so it is unknown whether they were terminating'],
@@ -115,7 +115,8 @@ function offer({title, scope, steps}, place, afterWrites) {
     await afterWrites();
   };
   place.replaceChildren(el('div', {class: 'preview'}, outcomes(`Preview: undo of ${title}`, steps, scope, 0, steps.some(isDue)
-    ? [button(`Write ${keysDue()}`, apply, {class: 'main'}), el('span', {class: 'quiet'}, 'The keys are written one by one, not atomically.')]
+    ? [button(`Write ${keysDue()}`, apply, {class: 'main'}), el('span', {class: 'quiet'}, 'The keys are written one by one, not atomically.'),
+      steps.some(({isObject}) => isObject) ? el('strong', {}, 'Stop kube-controller-manager while you write, or it deletes objects whose owner is missing.') : null]
     : 'There is nothing to write.')));
   place.scrollIntoView({block: 'nearest'});
 }

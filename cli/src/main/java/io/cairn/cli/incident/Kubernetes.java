@@ -41,6 +41,12 @@ final class Kubernetes {
     return NAMESPACE.matcher(path).matches();
   }
 
+  static boolean isObject(Bytes value) {
+    return value.startsWith(PROTOBUF)
+        || isOpaque(value)
+        || (value.startsWith(JSON) && value.toUtf8().contains("\"apiVersion\""));
+  }
+
   /** Whether {@link #isTerminating} cannot look into the value. */
   static boolean isOpaque(Bytes value) {
     return value.startsWith(ENCRYPTED) || value.startsWith(CBOR);

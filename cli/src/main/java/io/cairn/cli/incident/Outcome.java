@@ -13,7 +13,7 @@ enum Outcome {
   LOCK("Skipped, because they are named after their lease, like the keys of a lock or an election"),
   CONFLICT("Skipped, because they have changed since"),
   FOREIGN("Skipped, because their last change has a revision that --reverse does not name"),
-  DELETED_LATER("Not restored, because later revisions deleted them"),
+  DELETED_LATER("Not restored, because they were deleted after these revisions"),
   MISSED("Not restored, because they were created after that state; --deleted restores them"),
   OUTDATED("Warning: these had a newer value when they were deleted, which --deleted restores"),
   OPAQUE("Warning: these are encrypted or CBOR, so it is unknown whether they were terminating"),

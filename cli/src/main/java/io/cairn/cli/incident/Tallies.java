@@ -28,6 +28,8 @@ final class Tallies {
   private final long listedMax;
   private final Map<Outcome, Tally> all = new EnumMap<>(Outcome.class);
 
+  private boolean hasKubernetesObjects;
+
   Tallies(Selection selection, long listedMax) {
     this.selection = selection;
     this.listedMax = listedMax;
@@ -41,6 +43,15 @@ final class Tallies {
     Bytes folder = selection.folderOf(key);
     boolean fits = tally.folders.size() < FOLDERS_MAX || tally.folders.containsKey(folder);
     tally.folders.merge(fits ? folder.compact() : selection.prefix(), 1L, Long::sum);
+  }
+
+  /** Notes a value that the undo writes. */
+  void writes(Bytes value) {
+    hasKubernetesObjects = hasKubernetesObjects || Kubernetes.isObject(value);
+  }
+
+  boolean hasKubernetesObjects() {
+    return hasKubernetesObjects;
   }
 
   boolean hasAny(Outcome... outcomes) {

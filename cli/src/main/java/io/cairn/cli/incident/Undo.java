@@ -85,6 +85,9 @@ final class Undo {
       }
       uncertain.add(difference.key());
     }
+    if (difference.former() != null) {
+      tallies.writes(difference.former().value());
+    }
     batch.add(difference);
     batchBytes += difference.bytes();
   }

@@ -153,14 +153,22 @@ record UndoReport(Report report, PrintStream err, UndoOptions options, NextComma
       out.println("\nThere is nothing to write.");
       if (tallies.hasAny(Outcome.CONFLICT) && !options.has(REVERSE, DELETED)) {
         out.println("To undo the later changes too, preview again without --until.");
+      } else if (options.has(DELETED) && !options.has(REVERSE)) {
+        out.println(
+            "Keys that were deleted later, also by a reversal, have a newer row in the list.");
       }
     } else if (!applied) {
       offer(
           "Nothing was written. To write this"
-              + (options.has(UndoOptions.NAMESPACE)
+              + (options.has(UndoOptions.NAMESPACE) || tallies.hasKubernetesObjects()
                   ? ", stop kube-controller-manager and run"
                   : ""),
           writing(run));
+    } else if (tallies.hasKubernetesObjects()) {
+      out.println(
+          "\n"
+              + "Start kube-controller-manager when all owners are back. It deletes objects whose"
+              + " owner is missing.");
     }
   }
 

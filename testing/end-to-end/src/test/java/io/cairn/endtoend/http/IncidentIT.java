@@ -91,6 +91,17 @@ final class IncidentIT {
   }
 
   @Test
+  void objectsOfKubernetesComeWithAdviceAlsoWithoutANamespace() throws Exception {
+    long before = store.put("/k/widgets/a", "{\"apiVersion\":\"example.com/v1\"}");
+    store.delete("/k/widgets/a");
+
+    String preview = run("undo /k/ --deleted " + (before + 1));
+
+    assertThat(preview).contains("stop kube-controller-manager");
+    assertThat(run(nextCommand(preview))).contains("Start kube-controller-manager");
+  }
+
+  @Test
   void revisionsOfAnUndoReverseItWithoutItsRecord() throws Exception {
     long before = store.put("/g/key", "x");
     store.delete("/g/key");

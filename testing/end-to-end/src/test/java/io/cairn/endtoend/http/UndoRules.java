@@ -87,7 +87,7 @@ abstract class UndoRules {
     delete("later");
 
     assertThat(previewDeletions(first + "-" + last, ""))
-        .contains("to restore: 3", "changed since: 2", "later revisions deleted them: 1");
+        .contains("to restore: 3", "changed since: 2", "after these revisions: 1");
     write();
 
     assertThat(keys()).isEqualTo(Map.of("a", "old", "b", "new", "c", "new", "back", "new"));
