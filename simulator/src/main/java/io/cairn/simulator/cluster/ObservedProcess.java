@@ -143,4 +143,9 @@ final class ObservedProcess implements SimulatedServer.Owner, Naming {
   public void ended(String what, Throwable cause) {
     member.ended(new ExitReason(what, cause));
   }
+
+  @Override
+  public boolean allowsProbe(String site) {
+    return cluster.allowsProbe(site);
+  }
 }

@@ -18,7 +18,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster of complete members that runs on one thread, driven by an {@link EventQueue}. */
@@ -30,6 +32,7 @@ public final class SimulatedCluster {
   private final EventQueue queue = new EventQueue();
   private final Rng rng;
   private final Knobs knobs;
+  private final Set<String> disabledProbes = new TreeSet<>();
   private final Parts parts;
   private final SimulatedOutside outside;
   private final ConsensusFixture consensus;
@@ -155,6 +158,15 @@ public final class SimulatedCluster {
   /** The size and timing settings of this cluster's members. */
   public Knobs knobs() {
     return knobs;
+  }
+
+  /** Keeps the probe at {@code site} from firing. */
+  public void disableProbe(String site) {
+    disabledProbes.add(site);
+  }
+
+  boolean allowsProbe(String site) {
+    return !disabledProbes.contains(site);
   }
 
   /** Returns the fixture that creates a consensus engine each time a member starts. */

@@ -66,6 +66,10 @@ public final class SimulatedServer implements MemberHost {
     /** Called before consensus starts. {@code joins} tells whether peers have supplied the id. */
     void opened(Kernel kernel, boolean joins);
 
+    default boolean allowsProbe(String site) {
+      return true;
+    }
+
     /** The URL that the member advertises to clients. */
     default String clientUrl(String name) {
       return "http://" + name + ":2379";
@@ -243,7 +247,7 @@ public final class SimulatedServer implements MemberHost {
     int perMille = knobs.probePerMille();
     Rng dice = rng.split("probe");
     return site -> {
-      boolean hit = perMille > 0 && dice.below(1000) < perMille;
+      boolean hit = perMille > 0 && dice.below(1000) < perMille && owner.allowsProbe(site);
       if (hit) {
         reached.count("probe " + site);
       }

@@ -220,6 +220,10 @@ public final class Simulation {
 
   // Phase (a): inject faults.
   private void faults() {
+    if (plan.has(Fault.Sick.class)) {
+      // A leader that holds a revocation back for seconds would be a second sick member.
+      cluster.disableProbe("lease.revoke-late");
+    }
     if (plan.has(Fault.Archive.class)) {
       cluster.enableArchive();
     }
