@@ -49,12 +49,8 @@ final class Claim {
     return predecessor != NONE;
   }
 
-  boolean isOwn() throws InterruptedException {
-    return owner() == self;
-  }
-
   void take() throws ToolException, InterruptedException {
-    if (!isOwn()) {
+    if (owner() != self) {
       // A service manager restarts a follower that a switch has displaced.
       if (Mark.SWITCHING.isSetExcept(target, self)) {
         throw new StepFailure("another 'cairnutl follow' is switching to the target");
@@ -101,7 +97,7 @@ final class Claim {
   void release() throws ToolException, InterruptedException {
     check();
     isReleased = true;
-    if (isOwn()) {
+    if (owner() == self) {
       target.revoke(List.of(LEASE));
     }
     // While this mark lasts, no other run can have taken over and lifted the fence.

@@ -2,8 +2,6 @@
 package io.cairn.cli.follow;
 
 import io.cairn.cli.command.ToolException;
-import java.util.List;
-import java.util.Map;
 
 /** An error after which the target must be restored again. */
 final class Divergence extends ToolException {
@@ -11,47 +9,36 @@ final class Divergence extends ToolException {
   private static final String CAUSES =
       "a client has written to the target, or a lease has expired there";
 
-  private final boolean suggestsForeignWrite;
-
-  private Divergence(String cause, boolean suggestsForeignWrite) {
+  private Divergence(String cause) {
     super(
         cause
             + ". The source's data is unchanged. If the clients use the source, repeat there the"
             + " writes that you need from the target. Then stop the target, and restore it from a"
             + " new backup. If the clients have moved, stop the source instead, and see 'Start"
             + " again' in docs/operate/migrate.md");
-    this.suggestsForeignWrite = suggestsForeignWrite;
   }
 
   static Divergence foreignWrite(long revision) {
     return new Divergence(
-        "revision %d of the target is not the source's: %s".formatted(revision, CAUSES), true);
+        "revision %d of the target is not the source's: %s".formatted(revision, CAUSES));
   }
 
   static Divergence blocked() {
     return new Divergence(
-        "an earlier run has blocked the target with a CORRUPT alarm: " + CAUSES, true);
+        "an earlier run has blocked the target with a CORRUPT alarm, because it is no longer a"
+            + " copy");
   }
 
   static Divergence ahead(long target, long source) {
     return new Divergence(
         "the target is at revision %d, ahead of the source at %d. Unless --from and --to are swapped, it was restored with --bump-revision, %s"
-            .formatted(target, source, CAUSES),
-        true);
+            .formatted(target, source, CAUSES));
   }
 
   static Divergence unequal(String what, long revision) {
     return new Divergence(
         "the %s differ at revision %d: the target is not a copy of the source, %s"
-            .formatted(what, revision, CAUSES),
-        true);
-  }
-
-  static Divergence hashes(long revision, Map<Long, List<String>> membersByHash) {
-    return new Divergence(
-        "the hashes differ at revision %d: %s. If members of one cluster disagree, repair it first. Otherwise %s"
-            .formatted(revision, membersByHash, CAUSES),
-        true);
+            .formatted(what, revision, CAUSES));
   }
 
   static Divergence compacted(long revision) {
@@ -61,10 +48,6 @@ final class Divergence extends ToolException {
   }
 
   static Divergence of(String cause) {
-    return new Divergence(cause, false);
-  }
-
-  boolean suggestsForeignWrite() {
-    return suggestsForeignWrite;
+    return new Divergence(cause);
   }
 }

@@ -82,9 +82,11 @@ public final class Follower {
       }
       switched = switchOver(tasks);
     } catch (Divergence e) {
-      if (e.suggestsForeignWrite()) {
-        new Quarantine(source, target, copy.claim, retries).impose(out);
-      }
+      new Quarantine(source, target, retries).impose(out);
+      throw e;
+    } catch (ForeignWrites.Unexplained e) {
+      out.println("Warning: " + e.getMessage() + ".");
+      new Quarantine(source, target, retries).imposeIfSourceReturns(out);
       throw e;
     } finally {
       boolean hasSwitched = switched != null;

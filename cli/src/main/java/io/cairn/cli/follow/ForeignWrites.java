@@ -6,7 +6,7 @@ import java.time.Duration;
 
 /**
  * Notices clients on the target while the source is down, when the replay cannot. The run must then
- * exit, because it would renew the leases of their dead holders for ever.
+ * stop renewing, or the leases of their dead holders would last for ever.
  */
 final class ForeignWrites {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -37,10 +37,19 @@ final class ForeignWrites {
     try {
       explained = Math.min(actual, source.revision());
     } catch (StepFailure failure) {
-      throw new ToolException(
-          "this command has not written revision %d of the target, and cannot compare it (%s). It has stopped renewing the target's leases. If clients have moved to the target, make sure that the source is stopped. Otherwise follow again at once, because both clusters may be accepting writes"
-              .formatted(actual, failure.getMessage()),
-          failure);
+      throw new Unexplained(actual, failure);
+    }
+  }
+
+  /** The target has a revision that may or may not be the source's. */
+  static final class Unexplained extends ToolException {
+    private static final long serialVersionUID = 1L;
+
+    Unexplained(long revision, StepFailure cause) {
+      super(
+          "this command has not written revision %d of the target, and could not compare it (%s). It has stopped renewing the target's leases. Unless the clients have moved there, follow again when it has exited"
+              .formatted(revision, cause.getMessage()),
+          cause);
     }
   }
 }

@@ -93,7 +93,9 @@ final class Hashes {
     boolean isRecheck = differed;
     differed = membersByHash.size() > 1;
     if (differed && isRecheck) {
-      throw Divergence.hashes(revision, membersByHash);
+      throw Divergence.of(
+          "the hashes differ at revision %d: %s. If members of one cluster disagree, repair it first. Otherwise a client has written to the target, or a lease has expired there"
+              .formatted(revision, membersByHash));
     }
     if (differed) {
       // The hash of a store without keys covers the records that a compaction has yet to remove.

@@ -14,9 +14,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Blocks a copy that has taken writes of its own, and lists those writes. */
+/**
+ * Blocks a copy that has diverged, and lists its own writes. A cluster is a copy for as long as it
+ * has the {@link Claim}, whoever uses it.
+ */
 final class Quarantine {
-  private static final Duration USE_TIMEOUT = Duration.ofSeconds(5);
+
   private static final int ATTEMPTS = 3;
   private static final int LINES_MAX = 1_000;
   private static final Duration EVENT_TIMEOUT = Duration.ofSeconds(30);
@@ -25,13 +28,13 @@ final class Quarantine {
   private final Members targets;
   private final Side source;
   private final Side target;
-  private final Claim claim;
+
   private final Retries retries;
 
-  Quarantine(Members sources, Members targets, Claim claim, Retries retries) {
+  Quarantine(Members sources, Members targets, Retries retries) {
     this.sources = sources;
     this.targets = targets;
-    this.claim = claim;
+
     this.retries = retries;
     source = sources.cluster();
     target = targets.cluster();
@@ -39,55 +42,65 @@ final class Quarantine {
 
   /** Prints what it could not do, because the divergence is the command's error. */
   void impose(PrintStream out) throws InterruptedException {
+    String verdict;
     try {
-      // Only a cluster that a run has followed is known to be the copy.
-      if (!retries.attempts(ATTEMPTS, target::marks).contains(Claim.LEASE)) {
+      if (!retries.attempts(ATTEMPTS, this::isCopy)) {
+        out.println(
+            "The target is not marked as a copy, so it is not blocked, and its writes are not"
+                + " listed.");
         return;
       }
-      out.println(retries.attempts(ATTEMPTS, this::block));
+      verdict = retries.attempts(ATTEMPTS, this::block);
     } catch (ToolException e) {
-      out.println("It is unknown whether the target still accepts writes: " + e.getMessage());
+      verdict = "It is unknown whether the target still accepts writes: " + e.getMessage();
     }
     try {
       retries.attempts(ATTEMPTS, this::list).forEach(out::println);
     } catch (ToolException e) {
-      out.println(
-          "The target's own writes could not be listed ("
-              + e.getMessage()
-              + "). Repeat the command.");
+      out.println("The target's own writes could not be listed: " + e.getMessage());
+    } finally {
+      out.println(verdict);
     }
   }
 
   /**
-   * The clients may have moved on purpose, so a run that was not following needs proof that they
-   * have not.
+   * A silent source may only be stalled. Returns if the operator makes the target the original, or
+   * if it is still equal.
    */
-  private String block() throws ToolException, InterruptedException {
+  void imposeIfSourceReturns(PrintStream out) throws ToolException, InterruptedException {
+    out.printf(
+        "The target will be blocked if the source returns. If the clients have moved, stop the"
+            + " source for good and run:%n  %s%n",
+        target.access().etcdctl("lease revoke " + Long.toHexString(Claim.LEASE)));
+    long revision = retries.call(target::revision);
+    if (retries.call(
+        () ->
+            isCopy()
+                && (revision > source.revision()
+                    || source.isCompacted(revision - 1)
+                    || !haveEqualHashes(revision)))) {
+      impose(out);
+      throw Divergence.foreignWrite(revision);
+    }
+  }
+
+  private boolean isCopy() throws InterruptedException {
+    return target.marks().contains(Claim.LEASE);
+  }
+
+  private String block() throws InterruptedException {
     Alarm fence = Fence.quarantining(target);
     if (!target.alarms().contains(fence)) {
-      if (source.alarms().stream().anyMatch(alarm -> alarm.kind() == Alarm.Kind.CORRUPT)
-          || !(claim.isOwn() || isSourceInUse())) {
-        return "The target is not blocked, because the clients may have moved there. Stop the"
-            + " cluster that they are not to use.";
+      if (source.alarms().stream().anyMatch(alarm -> alarm.kind() == Alarm.Kind.CORRUPT)) {
+        return "The target is not blocked, because the source is. Stop one of them before you"
+                   + " disarm that alarm.";
       }
       var _ =
           target.await(
               target.store().maintenance().alarm(Caller.LOCAL, Alarm.Action.ACTIVATE, fence));
     }
     return "The target is blocked with a CORRUPT alarm, so that only the source confirms writes. It"
-               + " lacks the source's newer ones.";
-  }
-
-  /** Deletions prove nothing, because the leases of an abandoned cluster expire. */
-  private boolean isSourceInUse() throws ToolException, InterruptedException {
-    try (var feed = new RevisionFeed(retries.host(), source, source.revision())) {
-      for (Revision next; (next = feed.poll(USE_TIMEOUT)) != null; ) {
-        if (next.puts().findAny().isPresent()) {
-          return true;
-        }
-      }
-      return false;
-    }
+        + " lacks the source's newer ones.";
   }
 
   /**

@@ -21,6 +21,11 @@ record Selection(Bytes prefix, Pattern pattern, String namespace) {
     return !namespace.isEmpty() && Kubernetes.isNamespace(path(key));
   }
 
+  /** Whether a selected key holds a namespace, although none is selected with its objects. */
+  boolean isBareNamespace(Bytes key) {
+    return namespace.isEmpty() && Kubernetes.isNamespace(path(key));
+  }
+
   /** Returns the first folder below the prefix that holds a selected key, or else the prefix. */
   Bytes folderOf(Bytes key) {
     for (int i = prefix.length() + 1; i < key.length(); i++) {

@@ -29,6 +29,7 @@ final class Tallies {
   private final Map<Outcome, Tally> all = new EnumMap<>(Outcome.class);
 
   private boolean hasKubernetesObjects;
+  private boolean hasBareNamespace;
 
   Tallies(Selection selection, long listedMax) {
     this.selection = selection;
@@ -46,12 +47,17 @@ final class Tallies {
   }
 
   /** Notes a value that the undo writes. */
-  void writes(Bytes value) {
+  void writes(Bytes key, Bytes value) {
+    hasBareNamespace |= selection.isBareNamespace(key) && Kubernetes.isObject(value);
     hasKubernetesObjects = hasKubernetesObjects || Kubernetes.isObject(value);
   }
 
   boolean hasKubernetesObjects() {
     return hasKubernetesObjects;
+  }
+
+  boolean hasBareNamespace() {
+    return hasBareNamespace;
   }
 
   boolean hasAny(Outcome... outcomes) {

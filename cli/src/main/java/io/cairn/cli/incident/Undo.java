@@ -86,7 +86,7 @@ final class Undo {
       uncertain.add(difference.key());
     }
     if (difference.former() != null) {
-      tallies.writes(difference.former().value());
+      tallies.writes(difference.key(), difference.former().value());
     }
     batch.add(difference);
     batchBytes += difference.bytes();

@@ -147,6 +147,12 @@ record UndoReport(Report report, PrintStream err, UndoOptions options, NextComma
                   ? "read a longer history with --archive-url, or go back to an older --backup."
                   : "use --deleted, or an earlier state."));
     }
+    if (tallies.hasBareNamespace() && options.has(DELETED)) {
+      out.println(
+          "\n"
+              + "A namespace is deleted after its objects, so these revisions may miss them. To"
+              + " find all, list the changes with --namespace NAME.");
+    }
     if (!isComplete) {
       offer("To continue", writing(run));
     } else if (!tallies.hasAny(Outcome.RESTORE, Outcome.REVERT, Outcome.REMOVE)) {

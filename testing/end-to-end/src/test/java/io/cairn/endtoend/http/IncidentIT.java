@@ -92,12 +92,12 @@ final class IncidentIT {
 
   @Test
   void objectsOfKubernetesComeWithAdviceAlsoWithoutANamespace() throws Exception {
-    long before = store.put("/k/widgets/a", "{\"apiVersion\":\"example.com/v1\"}");
-    store.delete("/k/widgets/a");
+    long before = store.put("/k/namespaces/a", "{\"apiVersion\":\"v1\"}");
+    store.delete("/k/namespaces/a");
 
     String preview = run("undo /k/ --deleted " + (before + 1));
 
-    assertThat(preview).contains("stop kube-controller-manager");
+    assertThat(preview).contains("stop kube-controller-manager", "--namespace NAME");
     assertThat(run(nextCommand(preview))).contains("Start kube-controller-manager");
   }
 

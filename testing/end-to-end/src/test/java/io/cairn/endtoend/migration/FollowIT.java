@@ -190,6 +190,8 @@ final class FollowIT {
     process.kill();
 
     cairn.write(put("lock", 0));
+    follower.await("lease revoke 636169726e");
+    cairn.revoke(0x636169726eL);
 
     assertThat(follower.fails())
         .contains("revision 2", "stopped renewing")
@@ -289,6 +291,8 @@ final class FollowIT {
     etcd.compact(22);
 
     assertRefused("compacted", "revision 21");
+    test.follow(etcd, cairn).await("earlier revisions differ is unknown");
+    assertThat(cairn.isFenced()).isTrue();
     assertThat(cairn.revision()).isEqualTo(21);
   }
 
@@ -383,17 +387,24 @@ final class FollowIT {
 
     assertRefused("hashes differ", "written to the target");
     test.follow(etcd, cairn).await("22  PUT  stray");
-    assertThat(cairn.isFenced()).as("the clients may have moved meanwhile").isFalse();
+    assertThat(cairn.isFenced()).isTrue();
+  }
 
-    Tool later = test.follow(etcd, cairn);
-    Eventually.holds(
-        "the fence of the target",
-        Tool.TIMEOUT,
-        () -> {
-          etcd.write(put("busy", 0));
-          return cairn.isFenced();
-        });
-    later.await("22  PUT  stray");
+  @Test
+  void strayWriteDuringAnOutageBlocksTheTargetWhenTheSourceReturns() throws Exception {
+    ServerProcess process = test.etcdProcess();
+    Store source = test.connect(process);
+    source.fill("first", 20);
+    Tool follower = test.follow(source, cairn).replays(cairn, 21);
+
+    process.kill();
+    cairn.write(put("stray", 0));
+    follower.await("lease revoke");
+    assertThat(cairn.isFenced()).isFalse();
+    process.restart();
+
+    assertThat(follower.fails()).contains("revision 22");
+    assertThat(cairn.isFenced()).isTrue();
   }
 
   @Test
