@@ -75,7 +75,8 @@ record Symptoms(
     boolean hasPeers = peers.isMajority || peers.serving > 0;
     return new Availability(
         hasPeers ? Obstacle.BEHIND : Obstacle.ISOLATED,
-        away > PROMPT && stuck >= 2 * ELECTION,
+        // One that no peer hears may still apply entries, but its own writes are not among them.
+        away > PROMPT && (hasPeers ? stuck : reads.waited) >= 2 * ELECTION,
         Math.min(away, stuck) >= 2 * ELECTION || leaderless >= LASTING,
         hasPeers && leaderless == 0 && unreached <= PROMPT);
   }
