@@ -54,6 +54,13 @@ public final class ProposalForwarder {
      */
     boolean uncertain;
 
+    /**
+     * Whether the log has passed the proposal's place, so that waiting cannot reveal its outcome.
+     */
+    boolean isOvertaken;
+
+    boolean isInWindow = true;
+
     Sent(PendingProposal proposal, long term, long deadlineMin) {
       this.deadline = proposal.isOver(deadlineMin) ? deadlineMin : proposal.deadline();
       this.proposal = proposal;
@@ -172,7 +179,8 @@ public final class ProposalForwarder {
   }
 
   private void leaveWindow(Sent proposal) {
-    if (proposal.term == windowTerm) {
+    if (proposal.isInWindow && proposal.term == windowTerm) {
+      proposal.isInWindow = false;
       windowCount--;
       windowBytes -= proposal.proposal.weight();
     }
@@ -216,6 +224,8 @@ public final class ProposalForwarder {
         i.remove();
         leaveWindow(proposal);
         back.addLast(proposal.proposal);
+      } else {
+        proposal.isOvertaken = true;
       }
     }
   }
@@ -229,17 +239,21 @@ public final class ProposalForwarder {
 
   /**
    * Called when this member has skipped log entries by installing a snapshot. Any forwarded
-   * proposal may be among the skipped entries.
+   * proposal may be among the skipped entries. It would then never be acknowledged, so it must not
+   * hold back new ones.
    */
   void passedOver() {
     sent.values().forEach(proposal -> proposal.uncertain = true);
+    sent.values().forEach(this::leaveWindow);
   }
 
-  /** Drops proposals past their deadline and passes each to {@code expired}. */
+  /**
+   * Drops proposals that are overtaken or past their deadline, and passes each to {@code expired}.
+   */
   public void expire(long now, Consumer<Object> expired) {
     for (Iterator<Sent> i = sent.values().iterator(); i.hasNext(); ) {
       Sent proposal = i.next();
-      if (proposal.deadline - now <= 0) {
+      if (proposal.isOvertaken || proposal.deadline - now <= 0) {
         i.remove();
         leaveWindow(proposal);
         expired.accept(proposal.proposal.origin());
