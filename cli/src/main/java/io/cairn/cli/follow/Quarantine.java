@@ -69,8 +69,10 @@ final class Quarantine {
    */
   void imposeIfSourceReturns(PrintStream out) throws ToolException, InterruptedException {
     out.printf(
-        "The target will be blocked if the source returns. If the clients have moved, stop the"
-            + " source for good and run:%n  %s%n",
+        "The target will be blocked if the source returns. If the clients have moved, it may lack"
+            + " their last writes and their locks: see 'When Cairn is dead' in"
+            + " docs/operate/migrate.md. Stop the source for good, restart the clients, and run:%n "
+            + " %s%n",
         target.access().etcdctl("lease revoke " + Long.toHexString(Claim.LEASE)));
     long revision = retries.call(target::revision);
     if (retries.call(
@@ -82,6 +84,8 @@ final class Quarantine {
       impose(out);
       throw Divergence.foreignWrite(revision);
     }
+    out.println(
+        "The target stays writable: it equals the source, or is no longer marked as a copy.");
   }
 
   private boolean isCopy() throws InterruptedException {
@@ -93,7 +97,7 @@ final class Quarantine {
     if (!target.alarms().contains(fence)) {
       if (source.alarms().stream().anyMatch(alarm -> alarm.kind() == Alarm.Kind.CORRUPT)) {
         return "The target is not blocked, because the source is. Stop one of them before you"
-                   + " disarm that alarm.";
+            + " disarm that alarm.";
       }
       var _ =
           target.await(
@@ -111,7 +115,8 @@ final class Quarantine {
     long end = target.revision();
     long sourceEnd = source.revision();
     long newest = Math.min(end, sourceEnd);
-    long oldest = oldestKept(newest);
+    long targetOldest = oldestKept(target, 1, newest);
+    long oldest = oldestKept(source, targetOldest, newest);
     long guess = findMatch(oldest, newest);
     // Equal events prove nothing about earlier ones: a heartbeat can reach both sides.
     long common = guess > oldest && haveEqualHashes(guess) ? guess : oldest;
@@ -127,22 +132,26 @@ final class Quarantine {
           original = original.number() < sourceEnd ? next(originals) : null;
         } else {
           first = Math.min(first, number);
-          copy.changes().stream()
-              .limit(LINES_MAX - (long) lines.size())
-              .map(Quarantine::describe)
-              .forEach(lines::add);
+          for (KeyValue change :
+              copy.changes().stream().limit(LINES_MAX - (long) lines.size()).toList()) {
+            lines.add(describe(change, first));
+          }
         }
       }
     }
     lines.addFirst(
         "Changes after revision %d that only the target has: %d%s"
             .formatted(common, lines.size(), lines.size() < LINES_MAX ? "" : " or more"));
+    if (common == oldest && oldest > 1) {
+      lines.addFirst(
+          "THIS LIST MAY BE INCOMPLETE. After a compaction, whether earlier revisions differ is unknown. The target's history begins at revision %d."
+              .formatted(targetOldest));
+      first = targetOldest;
+    }
     lines.add(
         "This shows their values, among any that were replayed:\n  "
             + target.access().etcdctl("watch --prefix '' --write-out json --rev " + first));
-    if (common == oldest && oldest > 1) {
-      lines.add("Whether earlier revisions differ is unknown, because they are compacted.");
-    }
+
     return lines;
   }
 
@@ -168,12 +177,15 @@ final class Quarantine {
     return hashes.size() == 1;
   }
 
-  /** The oldest revision that neither side has compacted, but at most {@code newest}. */
-  private long oldestKept(long newest) throws InterruptedException {
-    long low = 1;
+  /**
+   * The oldest revision from {@code first} to {@code newest} that is not compacted, or else the
+   * last.
+   */
+  private static long oldestKept(Side side, long first, long newest) throws InterruptedException {
+    long low = first;
     for (long high = newest; low < high; ) {
       long middle = (low + high) >>> 1;
-      if (source.isCompacted(middle) || target.isCompacted(middle)) {
+      if (side.isCompacted(middle)) {
         low = middle + 1;
       } else {
         high = middle;
@@ -197,11 +209,21 @@ final class Quarantine {
     }
   }
 
-  private static String describe(KeyValue change) {
-    return "  %d  %s  %s"
+  /** Warns of a change that would do harm if it were repeated on the source. */
+  private String describe(KeyValue change, long parted) throws InterruptedException {
+    String warning =
+        source
+            .await(source.find(change.key(), 0))
+            .map(there ->
+                there.modRevision() >= parted
+                    ? "  (the source has changed it too)"
+                    : there.lease() != 0 ? "  (it has a live lease on the source)" : "")
+            .orElse("");
+    return "  %d  %s  %s%s"
         .formatted(
             change.modRevision(),
             Revision.isPut(change) ? "PUT" : "DELETE",
-            Printable.of(change.key()));
+            Printable.of(change.key()),
+            warning);
   }
 }

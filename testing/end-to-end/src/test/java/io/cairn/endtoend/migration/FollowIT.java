@@ -291,7 +291,7 @@ final class FollowIT {
     etcd.compact(22);
 
     assertRefused("compacted", "revision 21");
-    test.follow(etcd, cairn).await("earlier revisions differ is unknown");
+    test.follow(etcd, cairn).await("INCOMPLETE").await("--rev 1\n");
     assertThat(cairn.isFenced()).isTrue();
     assertThat(cairn.revision()).isEqualTo(21);
   }
@@ -386,7 +386,9 @@ final class FollowIT {
     List.of(etcd, cairn).forEach(side -> side.write(put("heartbeat", 0)));
 
     assertRefused("hashes differ", "written to the target");
-    test.follow(etcd, cairn).await("22  PUT  stray");
+    test.follow(etcd, cairn)
+        .await("22  PUT  stray\n")
+        .await("heartbeat  (the source has changed it too)");
     assertThat(cairn.isFenced()).isTrue();
   }
 
