@@ -154,10 +154,14 @@ final class HelmChartIT {
     Path chart = PreviousRelease.latest().sources().resolve("distribution/helm/cairn");
     String values = "--values=" + chart.resolve("ci/" + variant + "-values.yaml");
     String release = "former-" + variant;
-    helm.run("install", release, chart.toString(), values);
+    // A release may bring new alerts and panels. Another test has the variant's own port.
+    String own =
+        "--set=monitoring.rules=false,monitoring.dashboard=false"
+            + (variant.equals("operators") ? ",service.nodePort=32378" : "");
+    helm.run("install", release, chart.toString(), values, own);
     Node before = manifest(release);
 
-    assertThat(install(release, values)).isEqualTo(before);
+    assertThat(install(release, values, own)).isEqualTo(before);
   }
 
   @Test
