@@ -111,7 +111,7 @@ spec:
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
-          # Without this, two members share a node if there are fewer nodes than replicas.
+          # Without this, two members share a node if there are fewer than three nodes.
           minDomains: 3
           whenUnsatisfiable: DoNotSchedule
           labelSelector:
