@@ -75,7 +75,7 @@ final class UpgradeIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"R3, raft", "R3, postgres", "R4, raft", "R4, postgres"})
+  @CsvSource({"R3, raft", "R3, postgres", "R4, raft", "R4, postgres", "R5, raft", "R5, postgres"})
   @Tag("soak")
   void clusterOfAnOlderReleaseRollsForwardAndBackUnderLoad(String release, String consensus)
       throws Exception {
