@@ -4,6 +4,8 @@ package io.cairn.backendrocksdb;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cairn.spi.environment.InvariantViolation;
+import io.cairn.spi.metrics.MetricSink;
+import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.storage.EngineLifecycle;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageEngine;
@@ -32,12 +34,12 @@ import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 
 /** A storage engine backed by a RocksDB database, with one column family per table. */
-final class RocksDbEngine implements StorageEngine {
+final class RocksDbEngine implements StorageEngine, MetricSource {
   /**
    * The upper bound of an open-ended range. It sorts after every key, since keys have at most 255
    * bytes.
    */
-  private static final byte[] ABOVE_ALL_KEYS = new byte[StorageOptions.KEY_BYTES_MAX + 1];
+  static final byte[] ABOVE_ALL_KEYS = new byte[StorageOptions.KEY_BYTES_MAX + 1];
 
   /**
    * A write batch that has grown beyond this size is freed instead of being reused for the next
@@ -76,6 +78,14 @@ final class RocksDbEngine implements StorageEngine {
   /** Guarded by the write lock. */
   private WriteBatch batch = new WriteBatch();
 
+  /**
+   * Whether the next barrier starts a sweep. The first one does, for the garbage of earlier runs.
+   * Guarded by the write lock.
+   */
+  private boolean hasDeletions = true;
+
+  private final GarbageSweeper sweeper;
+
   private RocksDbEngine(
       Path directory,
       DirectoryLock lock,
@@ -91,6 +101,7 @@ final class RocksDbEngine implements StorageEngine {
     this.database = database;
     this.allFamilies = allFamilies;
     this.families = families;
+    this.sweeper = new GarbageSweeper(database, allFamilies, this::mergeFilesOf);
   }
 
   static RocksDbEngine open(StorageOptions options) {
@@ -188,6 +199,7 @@ final class RocksDbEngine implements StorageEngine {
    */
   private void add(Mutation mutation) throws RocksDBException {
     ColumnFamilyHandle family = family(mutation.table());
+    hasDeletions |= !(mutation instanceof Mutation.Put);
     switch (mutation) {
       case Mutation.Put put -> batch.put(family, array(put.key()), array(put.value()));
       case Mutation.Delete delete -> batch.delete(family, array(delete.key()));
@@ -235,6 +247,30 @@ final class RocksDbEngine implements StorageEngine {
       }
     }
     settings.limitBackgroundWrites(true);
+    if (hasDeletions) {
+      hasDeletions = false;
+      sweeper.request();
+    }
+  }
+
+  private void mergeFilesOf(ColumnFamilyHandle family, byte[] key) throws RocksDBException {
+    long live = database.getLongProperty(family, "rocksdb.live-sst-files-size");
+    requireRoom(Math.min(live, settings.mergeBytes), usableBytes(), directory);
+    database.compactRange(family, key, key, settings.merges);
+  }
+
+  private long usableBytes() {
+    try {
+      return Files.getFileStore(directory).getUsableSpace();
+    } catch (IOException e) {
+      throw new StorageException.Failed(
+          "cannot determine the free space of '" + directory + "'", e);
+    }
+  }
+
+  @Override
+  public void collect(MetricSink sink) {
+    sweeper.collect(sink);
   }
 
   @Override
@@ -263,7 +299,8 @@ final class RocksDbEngine implements StorageEngine {
       lifecycle.pin();
       try {
         long live = database.getAggregatedLongProperty("rocksdb.estimate-live-data-size");
-        requireRoom(live, Files.getFileStore(directory).getUsableSpace(), directory);
+        // The merge works in steps, but an open cursor retains all files that it replaces.
+        requireRoom(live, usableBytes(), directory);
         for (ColumnFamilyHandle family : allFamilies) {
           lifecycle.requireUsable(); // The engine may have been closed meanwhile.
           database.compactRange(family, null, null, settings.merges);
@@ -273,9 +310,6 @@ final class RocksDbEngine implements StorageEngine {
         if (!settings.merges.canceled()) {
           throw RocksDbFailures.of("reclaim space", directory, e);
         }
-      } catch (IOException e) {
-        throw new StorageException.Failed(
-            "cannot determine the free space of '" + directory + "'", e);
       } finally {
         lifecycle.unpin();
       }
@@ -318,6 +352,7 @@ final class RocksDbEngine implements StorageEngine {
 
   private void stopWork() {
     settings.merges.setCanceled(true);
+    sweeper.stop();
     reclaiming.lock();
     try {
       batch.close();

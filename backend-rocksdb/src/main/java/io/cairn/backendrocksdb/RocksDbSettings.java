@@ -16,6 +16,7 @@ import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.IndexShorteningMode;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
@@ -65,16 +66,24 @@ final class RocksDbSettings implements AutoCloseable {
   private static final int FAIRNESS = 10;
 
   /**
-   * The target size of level 1, into which flushed files are merged. When RocksDB decides whether
-   * to merge, it counts each deleted byte twice. A flush therefore triggers a merge once the
-   * deleted data reaches half the target size. With the default of 256 MiB, 128 MiB of deleted
-   * records could stay for ever, which matters in small stores. The smaller target costs little,
-   * because records with ascending keys move between levels without being rewritten. With 64 MiB, a
-   * workload that keeps a million records and deletes two million wrote 4048 MB instead of 3793 MB.
-   * A workload that keeps 50 000 of four million records wrote 2108 MB instead of 2003 MB. CPU time
-   * differed by at most 6 %.
+   * The input of one merge. RocksDB cuts a file of deletions so that it overlaps no more than this
+   * in the next level. Flushed files are not cut, so this is also the size of the level below them.
    */
-  private static final long FIRST_LEVEL_BYTES_MAX = 64 << 20;
+  private static final long MERGE_BYTES_MAX = 64 << 20;
+
+  /** An engine with very little memory also has smaller merges. */
+  private static final int WRITE_BUFFERS_PER_MERGE_MAX = 16;
+
+  private static final int FILES_PER_MERGE = 4;
+
+  /**
+   * The number of flushed files at which RocksDB throttles commits. It merges first the level that
+   * is furthest above its target, and counts deleted bytes twice. After a mass deletion, a level
+   * can be at 20 times its target, which outranks up to 80 flushed files.
+   */
+  private static final int FLUSHED_FILES_TO_THROTTLE = 96;
+
+  private static final int FLUSHED_FILES_TO_STOP = 128;
 
   private static final long MANIFEST_BYTES_MAX = 4 << 20;
   private static final long MANIFEST_PREALLOCATED_BYTES = 64 << 10;
@@ -91,7 +100,7 @@ final class RocksDbSettings implements AutoCloseable {
    * Options that have no setter in RocksDB's Java API, and must be passed as strings. They set a
    * practically infinite delay for compactions of the last level. Otherwise RocksDB would rewrite a
    * file of that level whenever a newer view is closed, only to remove a few sequence numbers and
-   * deletions. That cleanup is left to later compactions and to {@link RocksDbEngine#reclaim}.
+   * deletions. That cleanup is left to later compactions and to {@link GarbageSweeper}.
    */
   private static final Map<String, String> BY_NAME =
       Map.of("bottommost_file_compaction_delay", Long.toString(0xFFFF_FFFFL));
@@ -101,6 +110,7 @@ final class RocksDbSettings implements AutoCloseable {
   private final BlockBasedTableConfig blocks;
   private final RateLimiter limiter;
 
+  final long mergeBytes;
   final DBOptions database;
   final WriteOptions writes;
 
@@ -113,14 +123,15 @@ final class RocksDbSettings implements AutoCloseable {
   final FlushOptions flushes;
 
   /**
-   * The options for {@link RocksDbEngine#reclaim}. They contain a cancellation flag, which RocksDB
-   * reads during a compaction. The engine sets the flag when it is closed, which can happen at any
-   * time. The options must therefore live as long as the engine.
+   * The options for the merges that the engine starts. They contain a cancellation flag, which
+   * RocksDB reads during a compaction. The engine sets the flag when it is closed, which can happen
+   * at any time. The options must therefore live as long as the engine.
    */
   final CompactRangeOptions merges;
 
   RocksDbSettings(long memoryBytesMax, int openFilesMax) {
     writeBufferBytes = writeBufferBytes(memoryBytesMax);
+    mergeBytes = Math.min(MERGE_BYTES_MAX, WRITE_BUFFERS_PER_MERGE_MAX * writeBufferBytes);
     LRUCache cache =
         own(
             new LRUCache(
@@ -132,6 +143,8 @@ final class RocksDbSettings implements AutoCloseable {
             // Use a two-level index, so that only the needed index blocks are cached. Cached index
             // blocks count toward the cache's limit.
             .setIndexType(IndexType.kTwoLevelIndexSearch)
+            // BlockSampler needs the exact last key of each block.
+            .setIndexShortening(IndexShorteningMode.kNoShortening)
             .setCacheIndexAndFilterBlocks(true)
             .setCacheIndexAndFilterBlocksWithHighPriority(true)
             .setPinTopLevelIndexAndFilter(true);
@@ -194,7 +207,11 @@ final class RocksDbSettings implements AutoCloseable {
     return own(byName())
         .setCompressionType(CompressionType.LZ4_COMPRESSION)
         .setTableFormatConfig(blocks)
-        .setMaxBytesForLevelBase(FIRST_LEVEL_BYTES_MAX)
+        .setMaxBytesForLevelBase(mergeBytes)
+        .setMaxCompactionBytes(mergeBytes)
+        .setTargetFileSizeBase(mergeBytes / FILES_PER_MERGE)
+        .setLevel0SlowdownWritesTrigger(FLUSHED_FILES_TO_THROTTLE)
+        .setLevel0StopWritesTrigger(FLUSHED_FILES_TO_STOP)
         .setMaxWriteBufferNumber(2)
         // RocksDB allocates a write buffer's memory in blocks, each one eighth of the buffer's
         // size, so a smaller buffer saves memory even when nearly empty. Use a smaller buffer for

@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.backendrocksdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.spi.storage.Mutation;
+import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.storage.StorageOptions;
+import io.cairn.spi.storage.StorageView;
+import io.cairn.spi.storage.Table;
+import io.cairn.spi.store.Bytes;
+import java.io.File;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDBException;
+
+/** Space returns without {@code reclaim}, in bounded steps. With this memory, a step has 4 MiB. */
+final class RocksDbSpaceTest {
+  private static final Table TABLE = new Table("records", Table.KeyOrder.ASCENDING);
+  private static final int RECORDS = 20_000;
+  private static final long SMALL_BYTES_MAX = 3 << 20;
+  private static final long DEADLINE_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+  @TempDir Path directory;
+  @TempDir Path natives;
+
+  @Test
+  void fewLargeRecordsAmongManySmallOnesLeaveTheFiles() {
+    try (StorageEngine engine = open()) {
+      fillUnevenly(engine);
+
+      delete(engine, RocksDbSpaceTest::isLarge);
+
+      awaitFilesBelow(SMALL_BYTES_MAX);
+      assertThat(engine.size().inUseBytes()).isBetween(50L * RECORDS, SMALL_BYTES_MAX);
+    }
+  }
+
+  @Test
+  void garbageThatAViewHasRetainedLeavesWhenTheViewIsClosed() {
+    try (StorageEngine engine = open()) {
+      fillUnevenly(engine);
+
+      try (StorageView _ = engine.view()) {
+        delete(engine, RocksDbSpaceTest::isLarge);
+        engine.reclaim(); // The deletions reach the last level, where no merge would follow.
+        assertThat(fileBytes()).isGreaterThan(5 * SMALL_BYTES_MAX);
+      }
+
+      awaitFilesBelow(SMALL_BYTES_MAX);
+    }
+  }
+
+  @Test
+  void garbageOfAnEarlierRunLeavesAfterTheFirstBarrier() {
+    try (StorageEngine engine = open()) {
+      fillUnevenly(engine);
+      engine.stopReclaiming();
+      delete(engine, RocksDbSpaceTest::isLarge);
+    }
+
+    try (StorageEngine engine = open()) {
+      engine.barrier();
+
+      awaitFilesBelow(SMALL_BYTES_MAX);
+    }
+  }
+
+  @Test
+  void scatteredDeletionsAreMergedInSteps() {
+    try (StorageEngine engine = open()) {
+      fill(engine, _ -> 4000);
+      long before = fileBytes();
+
+      delete(engine, number -> number % 5 < 2);
+
+      assertThat(awaitFilesBelow(before * 3 / 4)).as("peak").isLessThan(before * 5 / 4);
+    }
+  }
+
+  @Test
+  void samplesAreRecordsInProportionToTheirSize() throws RocksDBException {
+    try (RocksDbEngine engine = (RocksDbEngine) open()) {
+      fill(engine, number -> isLarge(number) ? 100_000 : 500);
+      engine.reclaim();
+      try (RocksDbView view = (RocksDbView) engine.view()) {
+        BlockSampler sampler = new BlockSampler(view.database(), engine.family(TABLE));
+        SplittableRandom random = new SplittableRandom(1);
+        int large = 0;
+
+        for (int i = 0; i < 400; i++) {
+          byte[] key = sampler.keyAt(random.nextLong(sampler.bytes()));
+          assertThat(sampler.isGarbage(key)).isFalse();
+          large += isLarge(ByteBuffer.wrap(key).getInt()) ? 1 : 0;
+        }
+
+        assertThat(large).isBetween(160, 240);
+      }
+    }
+  }
+
+  private StorageEngine open() {
+    return new RocksDbBackend()
+        .open(new StorageOptions(directory, List.of(TABLE), 1 << 20, natives));
+  }
+
+  private static boolean isLarge(int number) {
+    return number % 200 == 0;
+  }
+
+  private static void fillUnevenly(StorageEngine engine) {
+    fill(engine, number -> isLarge(number) ? 200_000 : 50);
+  }
+
+  private static void fill(StorageEngine engine, IntUnaryOperator lengths) {
+    SplittableRandom random = new SplittableRandom(1);
+    List<Mutation> puts = new ArrayList<>();
+    for (int i = 0; i < RECORDS; i++) {
+      byte[] value = new byte[lengths.applyAsInt(i)];
+      random.nextBytes(value);
+      puts.add(new Mutation.Put(TABLE, key(i), Bytes.of(value)));
+      if (puts.size() == RECORDS / 80) {
+        engine.commit(puts);
+        puts.clear();
+      }
+    }
+    engine.barrier();
+  }
+
+  private static void delete(StorageEngine engine, IntPredicate isDeleted) {
+    engine.commit(
+        IntStream.range(0, RECORDS)
+            .filter(isDeleted)
+            .<Mutation>mapToObj(number -> new Mutation.Delete(TABLE, key(number)))
+            .toList());
+    engine.barrier();
+  }
+
+  /** Ends with zeros, as the key of a revision does. */
+  private static Bytes key(int number) {
+    return Bytes.of(ByteBuffer.allocate(Long.BYTES).putInt(number).array());
+  }
+
+  /** Returns the largest size that was seen meanwhile. */
+  private long awaitFilesBelow(long bytesMax) {
+    long begun = System.nanoTime();
+    long peak = 0;
+    for (long bytes = fileBytes(); bytes >= bytesMax; bytes = fileBytes()) {
+      peak = Math.max(peak, bytes);
+      assertThat(System.nanoTime() - begun)
+          .as("the wait with %d bytes", bytes)
+          .isLessThan(DEADLINE_NANOS);
+      Thread.onSpinWait();
+    }
+    return peak;
+  }
+
+  private long fileBytes() {
+    File[] files = directory.toFile().listFiles((_, name) -> name.endsWith(".sst"));
+    return Stream.of(files).mapToLong(File::length).sum();
+  }
+}
