@@ -19,7 +19,6 @@
   <properties>
     <java.module.name>io.cairn.benchmarks</java.module.name>
     <maven.compiler.proc>none</maven.compiler.proc>
-    <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
   <dependencies>

@@ -6,6 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects benchmark samples for etcd and for each Cairn storage backend, grouped by report row.
@@ -13,14 +16,14 @@ import java.util.function.ToDoubleFunction;
  */
 final class BackendResults {
   private final String reference;
-  private final String etcd;
+  private final @Nullable String etcd;
   private final Map<Row, Map<String, List<Sample>>> rows = new LinkedHashMap<>();
 
   /**
    * Creates an empty result set. {@code reference} and {@code etcd} name the two servers that act
    * as baselines in the report.
    */
-  BackendResults(String reference, String etcd) {
+  BackendResults(String reference, @Nullable String etcd) {
     this.reference = reference;
     this.etcd = etcd;
   }
@@ -39,9 +42,9 @@ final class BackendResults {
   String markdown() {
     StringBuilder text = new StringBuilder();
     text.append(
-        "\n| row | server | n | figure | to %s | to %s | CPU us/request | CPU to %s |\n"
-            .formatted(reference, etcd, reference));
-    text.append("|---|---|--:|--:|--:|--:|--:|--:|\n");
+        "\n| row | server | n | figure | to %s |%s CPU us/request | CPU to %s |\n"
+            .formatted(reference, etcd == null ? "" : " to " + etcd + " |", reference));
+    text.append("|---|---|").repeat("--:|", etcd == null ? 5 : 6).append('\n');
     rows.forEach((row, servers) ->
         servers.forEach((server, samples) -> {
           boolean loaded = samples.stream().noneMatch(sample -> Double.isNaN(sample.cpuMicros()));
@@ -51,8 +54,9 @@ final class BackendResults {
               server,
               Integer.toString(samples.size()),
               Report.figure(median(samples, Sample::value)) + " " + row.kind().unit().label(),
-              ratio(servers, samples, reference, Sample::value),
-              ratio(servers, samples, etcd, Sample::value),
+              Stream.concat(Stream.of(reference), Stream.ofNullable(etcd))
+                  .map(baseline -> ratio(servers, samples, baseline, Sample::value))
+                  .collect(Collectors.joining(" | ")),
               loaded ? Report.figure(median(samples, Sample::cpuMicros)) : "",
               loaded ? ratio(servers, samples, reference, Sample::cpuMicros) : "");
         }));

@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Measures Cairn and etcd side by side and prints ratios. Both get the same flags and a fresh data
@@ -26,21 +28,22 @@ public final class Comparison {
           new UsersTrial(),
           new JoinTrial());
 
-  /** The measured servers: etcd, and Cairn on one or several backends. */
+  /** The measured servers: etcd if there is one, and Cairn on one or several backends. */
   private final List<Contender> contenders;
 
-  private final Contender etcd;
+  private final @Nullable Contender etcd;
   private final Settings settings;
   final Results results = new Results();
   final BackendResults byBackend;
   private int turns;
 
-  Comparison(Contender etcd, List<Contender> cairns, Settings settings) {
-    this.contenders = new ArrayList<>(List.of(etcd));
+  Comparison(@Nullable Contender etcd, List<Contender> cairns, Settings settings) {
+    this.contenders = new ArrayList<>(Stream.ofNullable(etcd).toList());
     this.contenders.addAll(cairns);
     this.etcd = etcd;
     this.settings = settings;
-    this.byBackend = new BackendResults(cairns.getFirst().name(), etcd.name());
+    this.byBackend =
+        new BackendResults(cairns.getFirst().name(), etcd == null ? null : etcd.name());
   }
 
   /** Exits with 1 if a server fails, and with 2 if an option is invalid. */
@@ -86,7 +89,7 @@ public final class Comparison {
         rows,
         settings,
         (row, sample) -> {
-          if (contenders.size() == 2) {
+          if (etcd != null && contenders.size() == 2) {
             results.add(!contender.equals(etcd), row, sample);
           }
           byBackend.add(contender.name(), row, sample);
@@ -104,7 +107,7 @@ public final class Comparison {
   private void warmGenerator() throws IOException, InterruptedException {
     System.err.println("warming the load generator");
     double seconds = settings.warmSeconds() / 4;
-    try (ServerProcess server = ServerProcess.prepare(etcd, settings)) {
+    try (ServerProcess server = ServerProcess.prepare(contenders.getFirst(), settings)) {
       server.start();
       Trial.fill(server, 1_000);
       server.load(Workload.of(Operation.PUT, 64, 1_000), 0, seconds);

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -49,7 +50,7 @@ final class ComparisonCommand implements Callable<Integer> {
       names = "--etcd",
       paramLabel = "PROGRAM",
       description = "The etcd executable, as a path or a name on the PATH (etcd).")
-  String etcdProgram = "etcd";
+  @Nullable String etcdProgram;
 
   @Option(
       names = "--cairn-args",
@@ -65,7 +66,7 @@ final class ComparisonCommand implements Callable<Integer> {
       paramLabel = "NAME,...",
       split = Program.COMMA,
       hideParamSyntax = true,
-      description = "Measure Cairn on each backend, relative to the first.")
+      description = "Measure Cairn on each backend, relative to the first; etcd is then optional.")
   List<String> backends = List.of();
 
   @Option(
@@ -160,9 +161,16 @@ final class ComparisonCommand implements Callable<Integer> {
   public Integer call() throws UsageException, IOException, InterruptedException {
     Contender cairn =
         contender("cairn", cairnProgram, cairnFlags, "build it: mvn -q -DskipTests package");
+    boolean hasEtcd =
+        backends.isEmpty() || etcdProgram != null || Contender.find("etcd").isPresent();
     Contender etcd =
-        contender(
-            "etcd", etcdProgram, etcdFlags, "install Debian's etcd-server, or name the program");
+        hasEtcd
+            ? contender(
+                "etcd",
+                Objects.requireNonNullElse(etcdProgram, "etcd"),
+                etcdFlags,
+                "install Debian's etcd-server, or name the program")
+            : null;
     if (!Files.isDirectory(directory)) {
       throw new UsageException("the directory '" + directory + "' does not exist");
     }
@@ -193,7 +201,9 @@ final class ComparisonCommand implements Callable<Integer> {
     circumstances.put("Members of each server", Integer.toString(members));
     circumstances.put("Machine", Machine.here(directory).line());
     circumstances.put("Cairn", cairn.version());
-    circumstances.put("etcd", etcd.version());
+    if (etcd != null) {
+      circumstances.put("etcd", etcd.version());
+    }
     circumstances.put("Load average before the run", Machine.load());
     if (postgresUrl != null) {
       PostgresLog database = new PostgresLog(postgresUrl);

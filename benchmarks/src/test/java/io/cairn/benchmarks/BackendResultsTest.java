@@ -30,6 +30,18 @@ final class BackendResultsTest {
     assertThat(results.json()).containsOnlyKeys("put:256");
   }
 
+  @Test
+  void tableWithoutEtcdLacksItsColumn() throws UsageException {
+    BackendResults results = new BackendResults("rocksdb", null);
+    results.add("rocksdb", Row.parse(List.of("put:1")).getFirst(), new Sample(100, 1, 10, 0.1));
+
+    assertThat(results.markdown().strip().lines())
+        .containsExactly(
+            "| row | server | n | figure | to rocksdb | CPU us/request | CPU to rocksdb |",
+            "|---|---|--:|--:|--:|--:|--:|",
+            "| put:1 | rocksdb | 1 | 100 /s | 1.00 | 10.0 | 1.00 |");
+  }
+
   private static void round(
       BackendResults results, Row row, double etcd, double rocksdb, double lmdb) {
     results.add("etcd", row, new Sample(etcd, 1, 40, 0.1));
