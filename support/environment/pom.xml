@@ -29,7 +29,7 @@
     </dependency>
     <dependency>
       <groupId>io.cairn</groupId>
-      <artifactId>cairn-conformance-tests</artifactId>
+      <artifactId>cairn-virtual-time</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -35,6 +35,7 @@ record WrongAccess(Flaw flaw) implements AccessFixture {
   enum Flaw {
     A1_NUMBERS_USERS_FOR_ITSELF,
     A2_FORGETS_ROLES,
+    A2_DOES_NOT_STORE_A_REVOKED_ROLE,
     A3_CHANGES_ITS_VIEWS,
     A4_CHECKS_WHILE_OFF,
     A5_TAKES_INVALID_TOKENS_FOR_NONE,
@@ -88,6 +89,10 @@ record WrongAccess(Flaw flaw) implements AccessFixture {
       if (flaw == Flaw.A6_STORES_NO_REVISION) {
         batch.removeIf(
             row -> row instanceof Mutation.Put put && put.key().equals(AccessTable.REVISION));
+      }
+      if (flaw == Flaw.A2_DOES_NOT_STORE_A_REVOKED_ROLE
+          && command instanceof AuthRequest.UserRevokeRole) {
+        batch.clear();
       }
       if (flaw == Flaw.A2_FORGETS_ROLES) {
         batch.removeIf(row ->

@@ -38,10 +38,12 @@ final class CommittingProcess {
   /**
    * Runs the process. The arguments are the backend name, the data directory, the native library
    * directory, the report file, the seed, the number of barriers before the process exits (or 0),
-   * and the backend's jars. The jars are omitted if the backend is on the class path.
+   * and the backend's jars. The jars are omitted if the backend is on the class path. Standard
+   * input has the system properties that set the backend's options.
    */
   public static void main(String[] arguments) throws IOException, CannotRunException {
     endWithParentProcess();
+    System.getProperties().load(System.in);
     Path directory = Path.of(arguments[1]);
     long seed = Long.parseLong(arguments[4]);
     int barriersLeft = Integer.parseInt(arguments[5]);

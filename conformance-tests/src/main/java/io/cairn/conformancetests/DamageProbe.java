@@ -4,6 +4,7 @@ package io.cairn.conformancetests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.conformancetests.explore.Contents;
+import io.cairn.conformancetests.internal.Scratch;
 import io.cairn.conformancetests.report.Remark;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageBackend;
@@ -102,7 +103,7 @@ final class DamageProbe {
     byte[] sought =
         target.slice(target.length() / 2, target.length() / 2 + SOUGHT_BYTES).toByteArray();
     boolean damaged = false;
-    for (Path file : StorageSuite.fileSizes(directory).keySet()) {
+    for (Path file : Scratch.fileSizes(directory).keySet()) {
       byte[] content = Files.readAllBytes(file);
       int at = com.google.common.primitives.Bytes.indexOf(content, sought);
       if (at >= 0) {

@@ -452,11 +452,11 @@ public abstract class StorageConformance extends StorageResourceRules {
     @Test
     @TestsRule(StorageRules.P5)
     void theBackendIsListedAsAService(TestReporter reporter) {
-      if (backend().getClass().isAnonymousClass()) {
+      if (configured().type().isAnonymousClass()) {
         Remark.NOT_APPLICABLE.publish(reporter, "the fixture composes the backend");
         return;
       }
-      assertThat(isListed()).as("%s is listed", backend().getClass()).isTrue();
+      assertThat(isListed()).as("%s is listed", configured().type()).isTrue();
     }
   }
 

@@ -8,11 +8,13 @@ import static org.assertj.core.api.Assertions.entry;
 
 import io.cairn.conformancetests.explore.Step;
 import io.cairn.conformancetests.explore.Steps;
+import io.cairn.conformancetests.report.BrokenRule;
 import io.cairn.conformancetests.report.Level;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.store.Bytes;
 import java.util.ArrayList;
@@ -210,6 +212,20 @@ abstract class StorageContentRules extends StorageSuite {
         assertThat(found).isEqualTo(keys);
         assertThat(content(view, ASCENDING)).hasSize(keys.size());
       }
+    }
+
+    @Test
+    void aViewAndItsCursorOutliveTheFilesThatTheyRead() {
+      List<Step> steps = new ArrayList<>();
+      for (int round = 0; round <= Math.min(24, Effort.scale(24)); round++) {
+        steps.add(Steps.commit(Steps.putMany(Steps.A, "61", 50, Steps.noise(20_000, round))));
+        steps.add(Steps.barrier());
+        if (round == 0) {
+          steps.addAll(List.of(Steps.openView(1), Steps.scan(1, Steps.A, "", "", 1)));
+        }
+      }
+
+      explorer().replay(steps.toArray(Step[]::new));
     }
 
     @Test
@@ -474,9 +490,17 @@ abstract class StorageContentRules extends StorageSuite {
           value[i] = (byte) (i * 31 + (i >>> 8));
         }
         values.add(Bytes.of(value));
-        commit(engine, new Mutation.Put(ASCENDING, numbered(values.size()), Bytes.of(value)));
+        try {
+          commit(engine, new Mutation.Put(ASCENDING, numbered(values.size()), Bytes.of(value)));
+          engine.barrier();
+        } catch (StorageException e) {
+          throw new BrokenRule(
+              StorageRules.S1,
+              "a value of %d bytes must be accepted, but the engine throws %s; split values that are too long for it"
+                  .formatted(length, e),
+              e);
+        }
       }
-      engine.barrier();
 
       try (StorageView view = engine.view();
           Cursor cursor = view.scan(ASCENDING, Bytes.EMPTY, Bytes.EMPTY)) {

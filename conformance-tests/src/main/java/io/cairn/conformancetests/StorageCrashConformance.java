@@ -5,16 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.conformancetests.explore.Contents;
+import io.cairn.conformancetests.internal.UsedOptions;
 import io.cairn.conformancetests.report.ChildJvm;
 import io.cairn.conformancetests.report.Remark;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Properties;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
@@ -62,7 +65,9 @@ public abstract class StorageCrashConformance extends StorageSuite {
 
         StorageEngine engine = open(directory(), CrashBatches.TABLES);
         long last = CrashBatches.last(engine);
-        assertThat(last).isGreaterThanOrEqualTo(lastReported(report));
+        assertThat(last)
+            .as("the last batch that survives a kill, compared with the last one before a barrier")
+            .isGreaterThanOrEqualTo(lastReported(report));
         assertThat(
                 Contents.of(engine, CrashBatches.TABLES)
                     .findDifference(new CrashBatches(seed).after(last)))
@@ -157,10 +162,20 @@ public abstract class StorageCrashConformance extends StorageSuite {
             Long.toString(seed),
             Integer.toString(barriers)));
     jars().forEach(jar -> command.add(jar.toString()));
-    return new ProcessBuilder(command)
-        .redirectErrorStream(true)
-        .redirectOutput(temporary.resolve("output").toFile())
-        .start();
+    Process child =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(temporary.resolve("output").toFile())
+            .start();
+    // Other users could read a secret on the command line.
+    Properties options = new Properties();
+    configured()
+        .given()
+        .forEach((name, value) -> options.setProperty(UsedOptions.PROPERTY + name, value));
+    try (OutputStream input = child.getOutputStream()) {
+      options.store(input, null);
+    }
+    return child;
   }
 
   private void awaitReports(Path report, long count, Process process) throws Exception {

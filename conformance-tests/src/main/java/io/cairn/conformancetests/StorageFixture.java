@@ -2,13 +2,19 @@
 package io.cairn.conformancetests;
 
 import io.cairn.spi.storage.StorageBackend;
+import java.util.Map;
 
 /** Provides the backend to test. */
 @FunctionalInterface
 public interface StorageFixture {
   /**
-   * Returns a new backend instance. The suite uses it to open engines, and cleans up their
-   * directories afterwards.
+   * Returns a new backend instance. The suite configures it as the server does, unless this method
+   * has done so with {@link io.cairn.conformancetests.plugin.FixedSettings}.
    */
   StorageBackend backend();
+
+  /** Values for the backend's options, by name, such as a small size for its files. */
+  default Map<String, String> optionValues() {
+    return Map.of();
+  }
 }

@@ -112,8 +112,20 @@ public final class StorageJars {
     return asked.orElseGet(backends::firstKey);
   }
 
-  /** A new instance of the backend that has this name. */
+  /** A new instance of the backend that has this name, configured as the server does it. */
   public StorageBackend backend(String name) {
+    StorageBackend plugin = plugin(name);
+    Thread thread = Thread.currentThread();
+    ClassLoader own = thread.getContextClassLoader();
+    try {
+      SubjectJars.enter(plugin.getClass().getClassLoader());
+      return ConfiguredBackend.of(() -> plugin).backend();
+    } finally {
+      thread.setContextClassLoader(own);
+    }
+  }
+
+  StorageBackend plugin(String name) {
     ServiceLoader.Provider<? extends Plugin> provider = backends.get(name);
     if (provider == null) {
       throw new IllegalArgumentException("no storage backend '" + name + "'");

@@ -2,6 +2,7 @@
 package io.cairn.conformancetests;
 
 import com.google.common.base.Throwables;
+import io.cairn.conformancetests.internal.UsedOptions;
 import io.cairn.conformancetests.report.CannotRunException;
 import io.cairn.conformancetests.report.Examination;
 import io.cairn.conformancetests.report.KitCommand;
@@ -35,6 +36,7 @@ public final class StorageKit implements KitCommand {
   public List<String> optionLines() {
     return List.of(
         SubjectJars.OPTION_LINE,
+        UsedOptions.OPTION_LINE,
         "--backend NAME   which backend, if the jars hold several",
         "--effort PERCENT how much to explore, compared with the default of the level",
         "--power-cuts N   how many power cuts to simulate (1000; 4000 at level full); needs"
@@ -55,12 +57,12 @@ public final class StorageKit implements KitCommand {
     SubjectJars examined = new SubjectJars(jars.jars());
     Map<String, String> checksums = examined.checksums();
     var choice =
-        new GivenStorageConformance.Choice(() -> jars.backend(backend), jars.jars(), powerCuts);
+        new GivenStorageConformance.Choice(() -> jars.plugin(backend), jars.jars(), powerCuts);
     Thread thread = Thread.currentThread();
     ClassLoader own = thread.getContextClassLoader();
     try {
-      SubjectJars.enter(jars.backend(backend).getClass().getClassLoader());
-      requireLibraries(jars.backend(backend));
+      SubjectJars.enter(jars.plugin(backend).getClass().getClassLoader());
+      requireLibraries(configure(jars, backend));
     } finally {
       thread.setContextClassLoader(own);
     }
@@ -73,6 +75,22 @@ public final class StorageKit implements KitCommand {
         .tellingSteps(progress::println)
         .run(GivenStorageConformance.class)
         .withParameters(checksums);
+  }
+
+  private static StorageBackend configure(StorageJars jars, String name) throws CannotRunException {
+    try (UsedOptions used = UsedOptions.record()) {
+      StorageBackend backend = jars.backend(name);
+      Optional<String> unused = used.findUnused();
+      if (unused.isPresent()) {
+        throw new CannotRunException(unused.get());
+      }
+      return backend;
+    } catch (RuntimeException | LinkageError e) {
+      throw new CannotRunException(
+          "the backend '%s' cannot be configured: %s; check '--option' and '--jar'"
+              .formatted(name, e),
+          e);
+    }
   }
 
   private static Optional<Integer> number(Options options, String name) throws CannotRunException {

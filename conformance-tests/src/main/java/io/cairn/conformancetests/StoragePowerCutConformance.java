@@ -59,6 +59,20 @@ public abstract class StoragePowerCutConformance extends StorageSuite {
     }
   }
 
+  @TestsRule(StorageRules.S4)
+  @ParameterizedTest(name = "-Dcairn.seed={0}")
+  @MethodSource("firstSeed")
+  final void aPowerCutLeavesAPrefixInLaterFiles(long seed, TestReporter reporter) {
+    if (durable(reporter)) {
+      // The trace is kept in memory, so a higher effort does not raise this bound.
+      int bound = Level.ofThisRun().pick(80, 160);
+      int cuts = Math.min(powerCuts(), bound / 2);
+      Remark.EXAMINED.publish(
+          reporter,
+          traced(() -> explorer().exploreAging(seed, cuts, Math.min(bound, Effort.scale(bound)))));
+    }
+  }
+
   @TestsRule(StorageRules.S8)
   @ParameterizedTest(name = "{0} -Dcairn.seed={1}")
   @MethodSource("faults")
@@ -84,7 +98,7 @@ public abstract class StoragePowerCutConformance extends StorageSuite {
     }
   }
 
-  private Explorer.Summary traced(Supplier<Explorer.Summary> exploration) {
+  private <T> T traced(Supplier<T> exploration) {
     Optional<String> obstacle = powerCuts() == 0 ? Optional.of("turned off") : Trace.findObstacle();
     if (obstacle.isPresent()) {
       throw notTried(obstacle.get());

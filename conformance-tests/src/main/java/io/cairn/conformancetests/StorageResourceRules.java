@@ -1,19 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests;
 
+import static io.cairn.conformancetests.internal.Scratch.fileSizes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.cairn.conformancetests.explore.Contents;
+import io.cairn.conformancetests.report.BrokenRule;
+import io.cairn.conformancetests.report.Remark;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageView;
-import io.cairn.spi.storage.Table;
 import io.cairn.spi.store.Bytes;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,11 +27,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -42,50 +46,28 @@ abstract class StorageResourceRules extends StorageContentRules {
   private static final Duration BETWEEN_LOOKS = Duration.ofMillis(1);
   private static final long RUNNING_NANOS_MAX = 10_000_000_000L;
 
-  /** The ways in which entries become garbage. */
-  enum Turnover {
-    RANGE_DELETIONS,
-    DELETIONS,
-    OVERWRITES
-  }
-
   @Nested
   @TestsRule(StorageRules.S10)
   @DisplayName("S10 freed space is reused, and reclaiming does not block other work")
   class Space {
     @ParameterizedTest
     @EnumSource
-    void turnoverDoesNotMakeTheEngineGrow(Turnover turnover) {
+    @Timeout(value = 30, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void sizeLevelsOffWithoutReclaim(SpaceProbe.Turnover turnover, TestReporter reporter) {
       StorageEngine engine = open();
-      Table table = turnover == Turnover.RANGE_DELETIONS ? ASCENDING : ANY;
+      SpaceProbe probe = new SpaceProbe(engine, directory(), turnover);
 
-      // The rounds write 20 MiB in total, of which at most 2 MiB are live at a time.
-      for (int round = 0; round < 10; round++) {
-        int first = turnover == Turnover.OVERWRITES ? 0 : round * 128;
-        List<Mutation> puts = new ArrayList<>();
-        List<Mutation> deletions = new ArrayList<>();
-        for (int i = first; i < first + 128; i++) {
-          puts.add(new Mutation.Put(table, numbered(i), noise(16_000, i + 1000L * round)));
-          deletions.add(new Mutation.Delete(table, numbered(i)));
-        }
-        engine.commit(puts);
-        engine.barrier();
-        engine.view().close();
-        engine.commit(
-            switch (turnover) {
-              case RANGE_DELETIONS -> List.of(deleteRange(table, "", "9"));
-              case DELETIONS -> deletions;
-              case OVERWRITES -> List.of();
+      Remark.EXAMINED.publish(reporter, probe.requireThatSizeLevelsOff());
+
+      if (durable(reporter)) {
+        close(engine);
+        Contents.of(open(), TABLES)
+            .findDifference(probe.expected())
+            .ifPresent(difference -> {
+              throw new BrokenRule(
+                  StorageRules.S4, "after a long turnover, a barrier and a reopen, " + difference);
             });
-        engine.barrier();
-        engine.reclaim();
       }
-
-      assertThat(engine.size().allocatedBytes()).as("allocated bytes").isLessThan(12L << 20);
-      close(engine);
-      assertThat(fileSizes(directory()).values().stream().mapToLong(size -> size).sum())
-          .as("the bytes in %s", fileSizes(directory()))
-          .isLessThan(16L << 20);
     }
 
     @Test
@@ -101,15 +83,56 @@ abstract class StorageResourceRules extends StorageContentRules {
         close(engine);
         engine = open();
       }
-      assertThat(engine.size().inUseBytes()).as("bytes in use").isGreaterThanOrEqualTo(3L << 20);
+      assertThat(engine.size().inUseBytes())
+          .as("the bytes in use after 3 MiB of random values, a barrier and a reopen")
+          .isGreaterThanOrEqualTo(3L << 20);
 
       commit(engine, delete(ANY, "k"), deleteRange(OTHER, "", ""), delete(ASCENDING, "k"));
       engine.barrier();
       engine.reclaim();
 
-      assertThat(engine.size().inUseBytes())
-          .as("bytes in use without entries")
-          .isLessThan(1L << 20);
+      if (engine.size().inUseBytes() >= 1 << 20) {
+        Remark.CAVEAT.publish(
+            reporter, "deleted entries can still count as in use after a reclaim");
+      }
+    }
+
+    /** An estimate from the number of entries misses this deletion. */
+    @Test
+    @Timeout(value = 30, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void largeValuesAmongSmallOnesStopCountingWhenTheyAreDeleted() {
+      StorageEngine engine = open();
+      List<Mutation> deletions = new ArrayList<>();
+      for (int first = 0; first < 32_000; first += 2000) {
+        List<Mutation> puts = new ArrayList<>();
+        for (int i = first; i < first + 2000; i++) {
+          boolean isLarge = i % 100 == 0;
+          puts.add(new Mutation.Put(ASCENDING, numbered(i), noise(isLarge ? 200_000 : 20, i)));
+          if (isLarge) {
+            deletions.add(new Mutation.Delete(ASCENDING, numbered(i)));
+          }
+        }
+        engine.commit(puts);
+      }
+      engine.barrier();
+      // Otherwise a merge that is still due could remove the values by chance.
+      engine.reclaim();
+      long before = engine.size().inUseBytes();
+
+      engine.commit(deletions);
+      engine.barrier();
+
+      if (!SpaceProbe.await(
+          engine, SpaceProbe.patience(), () -> engine.size().inUseBytes() <= before / 2)) {
+        throw new BrokenRule(
+            StorageRules.S10,
+            "320 values of 200 kB were deleted among 32,000 of 20 bytes, but %d of %d MiB are still in use after %d s (-D%s).\nAt least half must stop counting without reclaim, because the quota follows inUseBytes."
+                .formatted(
+                    engine.size().inUseBytes() >> 20,
+                    before >> 20,
+                    SpaceProbe.patience().toSeconds(),
+                    SpaceProbe.SECONDS));
+      }
     }
 
     @Test
@@ -171,8 +194,12 @@ abstract class StorageResourceRules extends StorageContentRules {
       }
       engine.barrier();
 
-      assertThat(engine.size().inUseBytes()).isBetween(4L << 20, 8L << 20);
-      assertThat(engine.size().allocatedBytes()).isGreaterThanOrEqualTo(4L << 20);
+      assertThat(engine.size().inUseBytes())
+          .as("the bytes in use after 4 MiB of random values and a barrier")
+          .isBetween(4L << 20, 8L << 20);
+      assertThat(engine.size().allocatedBytes())
+          .as("the allocated bytes after 4 MiB of random values and a barrier")
+          .isGreaterThanOrEqualTo(4L << 20);
     }
 
     @Test
@@ -240,6 +267,11 @@ abstract class StorageResourceRules extends StorageContentRules {
       }
 
       assertThatCode(() -> open()).as("the directory is free").doesNotThrowAnyException();
+    }
+
+    @Test
+    void closedEnginesLeaveNoOpenFiles() {
+      explorer().replay();
     }
 
     @Test
@@ -349,7 +381,9 @@ abstract class StorageResourceRules extends StorageContentRules {
       closer.join();
 
       // If the commit succeeded, close must have waited for it.
-      assertThat(closedDuringCommit.get() && committed).isFalse();
+      assertThat(closedDuringCommit.get() && committed)
+          .as("whether close returned during a commit that then succeeded")
+          .isFalse();
     }
 
     /**

@@ -50,7 +50,9 @@ final class StorageRules {
                       S4,
                       "after a crash, the engine recovers a prefix of the commits that includes"
                           + " every commit before the last barrier")
-                  .withUntested("disks that acknowledge a sync before the data is written"),
+                  .withUntested(
+                      "disks that acknowledge a sync before the data is written; files that an"
+                          + " engine begins or merges only after the longest history"),
               Rule.must(S5, "a cursor visits the keys of its range once each, in order or reverse"),
               Rule.must(S6, "a read returns what was written, or throws")
                   .withUntested(
@@ -69,9 +71,11 @@ final class StorageRules {
               Rule.must(S9, "only one engine at a time can open a directory"),
               Rule.must(
                       S10,
-                      "space freed by deletions is reused, and reclaiming does not block other"
-                          + " work")
-                  .withUntested("a reclaim that blocks for less than 20 ms on 16 MiB of data"),
+                      "space freed by deletions is reused without a reclaim, and reclaiming does"
+                          + " not block other work")
+                  .withUntested(
+                      "a reclaim that blocks for less than 20 ms on 16 MiB of data; a leak of less"
+                          + " than an eighth of the written bytes"),
               Rule.must(
                   S11, "close waits for running work, is idempotent, and releases all resources"),
               Rule.must(

@@ -18,7 +18,6 @@ import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.storage.Table;
 import io.cairn.spi.storage.Table.KeyOrder;
 import io.cairn.spi.store.Bytes;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -27,9 +26,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -62,7 +59,7 @@ abstract class StorageSuite {
 
   @TempDir Path temporary;
   private final List<StorageEngine> open = new ArrayList<>();
-  private @Nullable StorageBackend backend;
+  private @Nullable ConfiguredBackend configured;
 
   /** Provides the backend to test. */
   protected abstract StorageFixture fixture();
@@ -84,7 +81,7 @@ abstract class StorageSuite {
 
   /** Whether a server, or a child process of the kit, would find the backend (P5). */
   final boolean isListed() {
-    Class<?> type = backend().getClass();
+    Class<?> type = configured().type();
     return SubjectJars.backendsOf(type.getClassLoader()).stream()
         .anyMatch(listed -> listed.type() == type);
   }
@@ -101,13 +98,15 @@ abstract class StorageSuite {
     }
   }
 
-  final StorageBackend backend() {
-    StorageBackend present = backend;
-    if (present == null) {
-      present = fixture().backend();
-      backend = present;
+  final ConfiguredBackend configured() {
+    if (configured == null) {
+      configured = ConfiguredBackend.of(fixture());
     }
-    return present;
+    return configured;
+  }
+
+  final StorageBackend backend() {
+    return configured().backend();
   }
 
   final PluginDescriptor descriptor() {
@@ -176,16 +175,6 @@ abstract class StorageSuite {
       array[i] = (byte) values[i];
     }
     return Bytes.of(array);
-  }
-
-  /** The size of each file below a directory. An engine may change the files meanwhile. */
-  static Map<Path, Long> fileSizes(Path directory) {
-    Map<Path, Long> sizes = new TreeMap<>();
-    for (File file : Objects.requireNonNullElse(directory.toFile().listFiles(), new File[0])) {
-      sizes.putAll(
-          file.isDirectory() ? fileSizes(file.toPath()) : Map.of(file.toPath(), file.length()));
-    }
-    return sizes;
   }
 
   static Bytes noise(int length, long seed) {

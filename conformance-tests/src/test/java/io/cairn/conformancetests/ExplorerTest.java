@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.google.common.io.Closer;
 import io.cairn.conformancetests.disk.Fault;
 import io.cairn.conformancetests.explore.Explorer;
 import io.cairn.conformancetests.explore.Step;
@@ -16,12 +17,15 @@ import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageOptions;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +57,10 @@ final class ExplorerTest {
 
   static final List<Row> FOUND =
       List.of(
+          new Row(
+              Flaw.S4_LATER_FILES_ARE_NOT_SYNCED,
+              explorer -> explorer.exploreAging(SEED, 16, 28),
+              "the power is cut"),
           new Row(Flaw.S4_A_FAILED_SYNC_IS_REPEATED, fault(Fault.FAILED_SYNC), "the power is cut"),
           new Row(Flaw.S4_A_LEFTOVER_FILE_IS_NOT_TRUNCATED, ExplorerTest::powerCuts, "checksum"),
           new Row(
@@ -127,6 +135,31 @@ final class ExplorerTest {
   }
 
   @Test
+  void agingEndsWhenSpaceIsReusedOrAtItsBound() {
+    assertThat(explorer(null).exploreAging(SEED, 2, 12)).contains("of 3 MiB", "reused space");
+    assertThat(explorer(null).exploreAging(SEED, 2, 2)).contains("of 2 MiB", "did not yet reuse");
+  }
+
+  @Test
+  void leakedDescriptorDoesNotHideALoss() throws IOException {
+    try (Closer leaked = Closer.create()) {
+      Explorer explorer =
+          opening(options -> {
+            try {
+              leaked.register(FileChannel.open(options.directory()));
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+            return new ModelBackend(Flaw.S4_THE_DIRECTORY_IS_NOT_SYNCED).open(options);
+          });
+
+      assertThatThrownBy(explorer::replay).extracting("rule").isEqualTo("S11");
+      assertThatThrownBy(() -> powerCuts(explorer))
+          .hasMessageContaining("a state that is not allowed");
+    }
+  }
+
+  @Test
   void programGetsAReportOfPowerCuts() throws IOException {
     PowerCuts.Report sound = new PowerCuts(new ModelBackend(), directory, SEED, 0).run(10);
     PowerCuts.Report flawed =
@@ -161,6 +194,10 @@ final class ExplorerTest {
   }
 
   private Explorer appending(boolean truncates) {
+    return opening(options -> new AppendingEngine(options, truncates));
+  }
+
+  private Explorer opening(Function<StorageOptions, StorageEngine> engines) {
     StorageBackend backend =
         new StorageBackend() {
           @Override
@@ -170,7 +207,7 @@ final class ExplorerTest {
 
           @Override
           public StorageEngine open(StorageOptions options) {
-            return new AppendingEngine(options, truncates);
+            return engines.apply(options);
           }
         };
     return new Explorer(backend, directory, directory);

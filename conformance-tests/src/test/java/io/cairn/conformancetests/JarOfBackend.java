@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds jars like those that the author of a backend would supply. */
 public final class JarOfBackend {
-  private static final List<String> PARTS = List.of("ChosenBackend", "Flaw", "Model", "Wrong");
+  private static final List<String> PARTS =
+      List.of("ChosenBackend", "Flaw", "Model", "TunedBackend", "Wrong");
 
   private JarOfBackend() {}
 

@@ -23,6 +23,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,7 @@ final class ModelEngine implements StorageEngine {
   private volatile boolean failed;
   private volatile boolean closed;
   private long everWrittenBytes;
+  private final AtomicLong peakBytes = new AtomicLong();
 
   ModelEngine(StorageOptions options, @Nullable Flaw flaw) {
     this.flaw = flaw;
@@ -139,6 +141,9 @@ final class ModelEngine implements StorageEngine {
     atLastBarrier = has(Flaw.S4_A_BARRIER_MISSES_THE_LAST_COMMIT) ? beforeLastCommit : published;
     try {
       file.write(atLastBarrier);
+      if (has(Flaw.S4_LATER_FILES_ARE_NOT_SYNCED) && everWrittenBytes > 5 << 20) {
+        file.write(atLastBarrier, false);
+      }
     } catch (StorageException e) {
       if (!has(Flaw.S4_A_BARRIER_SWALLOWS_ITS_ERROR)) {
         failed = !has(Flaw.S7_WORK_GOES_ON_AFTER_A_FAILED_BARRIER);
@@ -156,6 +161,9 @@ final class ModelEngine implements StorageEngine {
         bytes += each.getKey().length() + each.getValue().length();
       }
     }
+    if (has(Flaw.S10_DELETED_BYTES_COUNT_UNTIL_A_RECLAIM)) {
+      bytes = peakBytes.accumulateAndGet(bytes, Math::max);
+    }
     return new StorageSize(has(Flaw.S10_NOTHING_IS_EVER_FREED) ? everWrittenBytes : bytes, bytes);
   }
 
@@ -163,6 +171,7 @@ final class ModelEngine implements StorageEngine {
   public void reclaim() {
     Map<Table, NavigableMap<Bytes, Bytes>> before = published;
     reclaimUnderLock();
+    peakBytes.set(0);
     if (has(Flaw.S10_RECLAIM_UNDOES_A_CONCURRENT_COMMIT)) {
       synchronized (this) {
         file.write(before);

@@ -29,12 +29,14 @@ final class StorageConformanceTest {
   static void drawFewSeeds() {
     // Random histories are not tested here, but the suite cannot leave them out.
     System.setProperty("cairn.seeds", "1");
+    System.setProperty(SpaceProbe.SECONDS, "0");
     System.setProperty("cairn.shrink.seconds", "0");
   }
 
   @AfterAll
   static void drawAsManySeedsAsBefore() {
     System.clearProperty("cairn.seeds");
+    System.clearProperty(SpaceProbe.SECONDS);
     System.clearProperty("cairn.shrink.seconds");
   }
 

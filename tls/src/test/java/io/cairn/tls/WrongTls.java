@@ -23,16 +23,20 @@ record WrongTls(TlsFixture right, Flaw flaw) implements TlsFixture {
     K4_TAKES_ANY_HOST,
     K5_DELEGATES_NOTHING,
     K6_INVENTS_NAMES,
-    K7_NEVER_RELOADS
+    K7_NEVER_RELOADS,
+    K7_KEEPS_THE_OUTGOING_CERTIFICATE
   }
 
   @Override
   public TlsProvider provider() {
     TlsProvider provider = right.provider();
+    TlsProvider outgoing =
+        flaw == Flaw.K7_KEEPS_THE_OUTGOING_CERTIFICATE ? right.provider() : provider;
     return new TlsProvider() {
       @Override
       public TlsEngines open(Role role) throws IOException {
-        return new WrongEngines(role, provider.open(role));
+        return new WrongEngines(
+            role, (role == Role.PEER_CONNECTION ? outgoing : provider).open(role));
       }
 
       @Override

@@ -22,6 +22,7 @@ import io.cairn.spi.store.StoreService;
 import io.cairn.spi.store.TxnRequest;
 import io.cairn.spi.store.TxnResult;
 import io.cairn.spi.store.WatchService;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -34,7 +35,8 @@ record WrongStore(Flaw flaw, StoreService right) implements StoreService {
 
   @Override
   public WatchService watch() {
-    return right.watch();
+    return (caller, wake) ->
+        right.watch().open(flaw == Flaw.T1_WATCHES_AS_THE_PROCESS ? Caller.LOCAL : caller, wake);
   }
 
   @Override
@@ -98,12 +100,21 @@ record WrongStore(Flaw flaw, StoreService right) implements StoreService {
 
     @Override
     public CompletionStage<DeleteResult> delete(Caller caller, DeleteRequest request) {
-      return right.delete(caller, request);
+      return right
+          .delete(caller, request)
+          .thenApply(result ->
+              flaw == Flaw.T1_LOSES_DELETED_VALUES
+                  ? new DeleteResult(result.header(), result.deleted(), List.of())
+                  : result);
     }
 
     @Override
     public CompletionStage<TxnResult> txn(Caller caller, TxnRequest request) {
-      return right.txn(caller, request);
+      return right.txn(
+          caller,
+          flaw == Flaw.T1_SWAPS_THE_BRANCHES
+              ? new TxnRequest(request.compares(), request.failure(), request.success())
+              : request);
     }
 
     @Override

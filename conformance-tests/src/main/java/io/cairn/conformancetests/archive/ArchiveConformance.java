@@ -3,6 +3,7 @@ package io.cairn.conformancetests.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.conformancetests.report.BrokenRule;
 import io.cairn.conformancetests.report.RuleExplainer;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.archive.ObjectStore;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -20,6 +22,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
@@ -74,6 +77,14 @@ public abstract class ArchiveConformance {
     List<String> names = new ArrayList<>();
     store.list(prefix, after, names::add);
     return names;
+  }
+
+  private static void requireNames(
+      String rule, String after, List<String> found, List<String> expected) {
+    if (!found.equals(expected)) {
+      throw new BrokenRule(
+          rule, "after %s, the store shows %s instead of %s".formatted(after, found, expected));
+    }
   }
 
   private static byte[] random(int length, long seed) {
@@ -131,6 +142,31 @@ public abstract class ArchiveConformance {
     }
 
     @Test
+    void similarNamesAndContentsStayApart() throws IOException {
+      ObjectStore store = open("");
+      List<String> names = List.of("a/b", "a-b", "a.b", "ab", "a/b.tmp", "a/b.part", "a/b..c");
+      List<Bytes> contents =
+          Stream.of("\0", "x\0\0", " x\r\n", "\0x", "null", "x", "y").map(Bytes::utf8).toList();
+      for (int i = names.size() - 1; i >= 0; i--) {
+        store.put(names.get(i), contents.get(i));
+      }
+
+      List<Optional<Bytes>> read = new ArrayList<>();
+      for (String name : names) {
+        read.add(store.get(name));
+      }
+
+      assertThat(read)
+          .as("the contents of %s", names)
+          .isEqualTo(contents.stream().map(Optional::of).toList());
+      requireNames(
+          ArchiveRules.B4,
+          "their puts",
+          list(store, "", "").stream().sorted().toList(),
+          names.stream().sorted().toList());
+    }
+
+    @Test
     void longNameIsAccepted() throws IOException {
       String name = "a/" + "n".repeat(255);
 
@@ -147,6 +183,7 @@ public abstract class ArchiveConformance {
       ObjectStore store = open("");
       Bytes content = Bytes.of(random(2 << 20, 1));
       AtomicBoolean writing = new AtomicBoolean(true);
+      AtomicBoolean stored = new AtomicBoolean();
 
       inParallel(
           2,
@@ -155,15 +192,18 @@ public abstract class ArchiveConformance {
               try {
                 for (int i = 0; i < 3; i++) {
                   store.put("a/object", content);
+                  stored.set(true);
                 }
               } finally {
                 writing.set(false);
               }
             }
             while (writing.get()) {
-              assertThat(store.get("a/object").map(content::equals).orElse(true))
-                  .as("the object is absent or whole")
+              boolean wasStored = stored.get();
+              assertThat(store.get("a/object").map(content::equals).orElse(!wasStored))
+                  .as("the object is whole, or absent until its first put returns")
                   .isTrue();
+              assertThat(list(store, "", "")).as("the names during a put").isSubsetOf("a/object");
             }
           });
 
@@ -208,6 +248,10 @@ public abstract class ArchiveConformance {
       assertThat(list(store, "a/", "a/y/1/1")).containsExactly("a/y/2/1");
       assertThat(list(store, "", "a0")).containsExactly("ab/1", "b/1");
       assertThat(list(store, "", "c")).isEmpty();
+      assertThat(list(store, "b/", "a/x/1"))
+          .as("a listing that starts before its prefix")
+          .containsExactly("b/1");
+      assertThat(list(store, "a/", "ab")).as("a listing that starts after its prefix").isEmpty();
     }
 
     @Test
@@ -233,6 +277,16 @@ public abstract class ArchiveConformance {
           });
 
       assertThat(list(store, "a/", "")).isEqualTo(names);
+      assertThat(list(store, "a/", names.get(2)))
+          .as("a long listing after its third name")
+          .isEqualTo(names.subList(3, names.size()));
+      for (int limit : List.of(1, 1000, 1001)) {
+        List<String> seen = new ArrayList<>();
+        store.list("a/", "", name -> seen.add(name) && seen.size() < limit);
+        assertThat(seen.size())
+            .as("the names that a visitor gets until it declines")
+            .isEqualTo(limit);
+      }
     }
   }
 
@@ -274,11 +328,73 @@ public abstract class ArchiveConformance {
       assertHolds(open(""), "a/1", CONTENT);
     }
 
+    /** Each store reads before and after every change, so that anything it remembers is stale. */
+    @Test
+    void everyReadFollowsEveryChangeOfEitherStore() throws IOException {
+      List<ObjectStore> stores = List.of(open("", "a/0"), open(""));
+      for (String step :
+          List.of(
+              "delete 0",
+              "put 0",
+              "delete 0",
+              "put 0",
+              "delete 1",
+              "put 0",
+              "put 1",
+              "delete 1",
+              "put 0",
+              "delete 1",
+              "delete 0",
+              "put 1",
+              "delete 0")) {
+        ObjectStore writer = stores.get(step.endsWith("0") ? 0 : 1);
+        boolean puts = step.startsWith("put");
+        if (puts) {
+          writer.put("a/1", CONTENT);
+        } else {
+          writer.delete("a/1");
+        }
+        for (ObjectStore reader : stores) {
+          boolean isOwn = reader.equals(writer);
+          String after =
+              (puts ? "a put" : "a deletion")
+                  + " of 'a/1' by "
+                  + (isOwn ? "the same store" : "another store");
+          requireNames(
+              !isOwn ? ArchiveRules.B6 : puts ? ArchiveRules.B1 : ArchiveRules.B5,
+              after,
+              reader.get("a/1").stream().map(_ -> "a/1").toList(),
+              puts ? List.of("a/1") : List.of());
+          requireNames(
+              isOwn ? ArchiveRules.B4 : ArchiveRules.B6,
+              after,
+              list(reader, "a/", ""),
+              puts ? List.of("a/0", "a/1") : List.of("a/0"));
+        }
+      }
+    }
+
+    @Test
+    void closingOneStoreLeavesTheOtherUsable() throws IOException {
+      ObjectStore store = open("");
+
+      try (ObjectStore other = fixture().open(location)) {
+        other.put("a/1", CONTENT);
+      }
+
+      assertHolds(store, "a/1", CONTENT);
+    }
+
     @Test
     void longerUrlIsAnotherStore() throws IOException {
       var _ = open("x", "a/1");
 
-      assertThat(list(open("", "b/1"), "", "")).containsExactly("b/1");
+      ObjectStore store = open("", "b/1");
+
+      assertThat(list(store, "", "")).containsExactly("b/1");
+      assertThat(store.get("a/1")).as("an object of another URL").isEmpty();
+      store.delete("a/1");
+      assertHolds(open("x"), "a/1", CONTENT);
     }
   }
 
@@ -298,6 +414,8 @@ public abstract class ArchiveConformance {
               Bytes content = Bytes.of(random(20_000, name.hashCode()));
               stores.get(number % 2).put(name, content);
               assertHolds(stores.get(number % 2), name, content);
+              stores.get(number % 2).put("shared/" + i, CONTENT);
+              assertHolds(stores.get(number % 2), "shared/" + i, CONTENT);
             }
           });
     }

@@ -3,6 +3,7 @@ package io.cairn.conformancetests.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.conformancetests.report.Level;
 import io.cairn.conformancetests.report.Remark;
 import io.cairn.conformancetests.report.RuleExplainer;
 import io.cairn.conformancetests.report.TestsRule;
@@ -29,6 +30,8 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests each rule of the {@code io.cairn.spi.auth} contract.
@@ -47,6 +50,15 @@ public abstract class AccessConformance {
 
   private ExaminedAccess begin() {
     return new ExaminedAccess(fixture()).begin();
+  }
+
+  private static Reason refusalOfLogin(ExaminedAccess access, String user, String password) {
+    try {
+      var _ = access.login(user, password);
+      throw new AssertionError("the login of '" + user + "' succeeds without the right password");
+    } catch (StoreException refused) {
+      return refused.reason();
+    }
   }
 
   private static KeyRange range(String from, String to) {
@@ -157,6 +169,7 @@ public abstract class AccessConformance {
       assertThat(fresh.revision()).isEqualTo(1);
       assertThat(fresh.check(Identity.ANONYMOUS, new Access.Write(KeyRange.ALL))).isNull();
       assertThat(fresh.check(Identity.ANONYMOUS, new Access.Administer())).isNull();
+      assertThat(fresh.check(Identity.ANONYMOUS, new Access.Known())).isNull();
     }
   }
 
@@ -182,13 +195,27 @@ public abstract class AccessConformance {
           .isEqualTo(new Reason.AuthenticationFailed());
     }
 
-    private Reason refusalOfLogin(ExaminedAccess access, String user, String password) {
-      try {
-        var _ = access.login(user, password);
-        throw new AssertionError("the login of '" + user + "' succeeds");
-      } catch (StoreException refused) {
-        return refused.reason();
+    @Test
+    void aLoginDoesNotMakeSimilarCredentialsValid() {
+      ExaminedAccess access = begin();
+      String token = access.login();
+      var _ = access.identify(token);
+      String password = access.credentials.password();
+
+      for (int at : List.of(0, token.length() / 3)) {
+        String altered =
+            token.substring(0, at)
+                + (token.charAt(at) == 'a' ? 'b' : 'a')
+                + token.substring(at + 1);
+        assertThat(access.isInvalid(altered))
+            .as("a token with another character at %d is refused", at)
+            .isTrue();
       }
+      for (String wrong :
+          List.of("", password.substring(0, password.length() / 2), "x" + password)) {
+        var _ = refusalOfLogin(access, access.credentials.user(), wrong);
+      }
+      var _ = refusalOfLogin(access, "absent", password);
     }
   }
 
@@ -227,6 +254,18 @@ public abstract class AccessConformance {
 
       access.apply(new AuthRequest.UserChangePassword("ann", ""));
       assertThat(access.view().findUser("ann")).isEqualTo(userWith(""));
+    }
+
+    @Test
+    void emptyPasswordAllowsNoLogin() {
+      ExaminedAccess access = begin();
+      access.apply(new AuthRequest.UserAdd("without", "", true));
+      access.apply(new AuthRequest.UserAdd("empty", "", false));
+
+      for (String user : List.of("without", "empty")) {
+        var _ = refusalOfLogin(access, user, "");
+        var _ = refusalOfLogin(access, user, "any");
+      }
     }
 
     private static UserRecord userWith(String hash) {
@@ -289,6 +328,7 @@ public abstract class AccessConformance {
       ExaminedAccess access = begin();
       String token = used(access, access.login());
 
+      String unused = access.login();
       access.apply(new AuthRequest.UserDelete(access.credentials.user()));
       assertThat(access.isInvalid(token)).isTrue();
 
@@ -297,6 +337,9 @@ public abstract class AccessConformance {
               access.pair.authenticator().hash(Caller.LOCAL, access.credentials.password()));
       access.apply(new AuthRequest.UserAdd(access.credentials.user(), hash, false));
       assertThat(access.isInvalid(token)).as("another user of the same name").isTrue();
+      assertThat(access.isInvalid(unused))
+          .as("a second token of the deleted user is refused")
+          .isTrue();
     }
 
     @Test
@@ -309,9 +352,15 @@ public abstract class AccessConformance {
       String token = used(access, access.login());
 
       String hash = ExaminedAccess.done(access.pair.authenticator().hash(Caller.LOCAL, "another"));
+      List<String> tokens = List.of(token, access.login(), used(access, access.login()));
       access.apply(new AuthRequest.UserChangePassword(access.credentials.user(), hash));
 
-      assertThat(access.isInvalid(token)).isTrue();
+      assertThat(tokens)
+          .as("all tokens from before the change are refused")
+          .allMatch(access::isInvalid);
+      var _ = refusalOfLogin(access, access.credentials.user(), access.credentials.password());
+      var _ = used(access, access.login(access.credentials.user(), "another"));
+      assertThat(tokens).as("a new login revives no token").allMatch(access::isInvalid);
     }
 
     @Test
@@ -414,6 +463,25 @@ public abstract class AccessConformance {
       AccessDirectory view = begin().view();
 
       assertThat(everything).noneMatch(wanted -> view.check(Identity.ANONYMOUS, wanted) == null);
+    }
+  }
+
+  @Nested
+  @TestsRule({
+    AccessRules.A1,
+    AccessRules.A2,
+    AccessRules.A3,
+    AccessRules.A4,
+    AccessRules.A6,
+    AccessRules.A10,
+    AccessRules.A11
+  })
+  @DisplayName("The rules of state and permissions hold over random histories")
+  class RandomHistories {
+    @ParameterizedTest(name = "-Dcairn.seed={0}")
+    @MethodSource("io.cairn.conformancetests.Seeds#ofThisRun")
+    void everyCommandKeepsTheRules(long seed) {
+      new AccessHistory(fixture(), seed).run(Level.ofThisRun().pick(120, 500));
     }
   }
 }

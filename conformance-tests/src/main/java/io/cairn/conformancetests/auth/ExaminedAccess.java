@@ -33,15 +33,26 @@ final class ExaminedAccess {
   private static final String STORED_PASSWORD = "the stored password";
 
   final AccessFixture.Pair pair;
-  final StoredRows rows = new StoredRows();
+  final StoredRows rows;
   final AccessFixture.Credentials credentials;
   private long index;
 
   ExaminedAccess(AccessFixture fixture) {
+    this(fixture, new StoredRows(), 0);
+  }
+
+  private ExaminedAccess(AccessFixture fixture, StoredRows rows, long index) {
+    this.rows = rows;
+    this.index = index;
     this.pair = fixture.open();
     this.credentials =
         fixture.credentials().orElse(new AccessFixture.Credentials("ann", STORED_PASSWORD));
     pair.access().load(rows);
+  }
+
+  /** Returns a new instance that takes over this one's rows. */
+  ExaminedAccess restart(AccessFixture fixture) {
+    return new ExaminedAccess(fixture, rows, index);
   }
 
   /** Applies a command, and throws if the command is refused. */

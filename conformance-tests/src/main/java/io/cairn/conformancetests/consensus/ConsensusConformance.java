@@ -4,7 +4,6 @@ package io.cairn.conformancetests.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.cairn.conformancetests.report.BrokenRule;
 import io.cairn.conformancetests.report.Level;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.consensus.ConfigurationChange.Kind;
@@ -30,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>An engine's test class extends this class and overrides only the method that creates members.
  * Everything runs in virtual time, and the same seed reproduces a run exactly.
  */
-public abstract class ConsensusConformance extends SoleMemberRules {
+public abstract class ConsensusConformance extends RoleRules {
   /** Called by the test class of a consensus engine. */
   protected ConsensusConformance() {}
 
@@ -80,7 +79,7 @@ public abstract class ConsensusConformance extends SoleMemberRules {
       assertThat(second.isApplied() || second.drops().equals(List.of(DropReason.CHANGE_REFUSED)))
           .as(second.toString())
           .isTrue();
-      assertThat(converged).isTrue();
+      assertThat(converged).as(CONVERGENCE).isTrue();
       assertThat(cluster.members())
           .extracting(member -> Cluster.configurationOf(member).isLearner(9))
           .containsOnly(second.isApplied());
@@ -276,7 +275,7 @@ public abstract class ConsensusConformance extends SoleMemberRules {
       behind.start();
       boolean converged = cluster.converges();
 
-      assertThat(converged).isTrue();
+      assertThat(converged).as(CONVERGENCE).isTrue();
       assertThat(cluster.ledger().breaches(ConsensusRules.C13)).isEmpty();
       assertTheStateArrived(behind);
     }
@@ -293,7 +292,7 @@ public abstract class ConsensusConformance extends SoleMemberRules {
       behind.start();
       boolean converged = cluster.converges();
 
-      assertThat(converged).isTrue();
+      assertThat(converged).as(CONVERGENCE).isTrue();
       assertThat(cluster.ledger().breaches(ConsensusRules.C13)).isEmpty();
     }
 
@@ -309,7 +308,7 @@ public abstract class ConsensusConformance extends SoleMemberRules {
       }
       boolean converged = cluster.converges();
 
-      assertThat(converged).isTrue();
+      assertThat(converged).as(CONVERGENCE).isTrue();
       assertThat(cluster.ledger().breaches(ConsensusRules.C14)).isEmpty();
       assertThat(cluster.ledger().breaches(ConsensusRules.C15)).isEmpty();
       assertTheStateArrived(behind);
@@ -352,13 +351,9 @@ public abstract class ConsensusConformance extends SoleMemberRules {
     @EnumSource
     void memberIsUsedWhileItCatchesUp(RandomFaults.Lag lag) {
       for (boolean losesLeader : List.of(false, true)) {
-        List<String> violations = new RandomFaults(clusterOf(3)).runWithLag(lag, losesLeader);
-
-        if (!violations.isEmpty()) {
-          String rule = violations.getFirst().split(":", 2)[0];
-          throw new BrokenRule(
-              rule.matches("C\\d+") ? rule : ConsensusRules.ALL, violations.getFirst());
-        }
+        requireNone(
+            new RandomFaults(clusterOf(3)).runWithLag(lag, losesLeader),
+            "a member catches up after " + lag);
       }
     }
   }
@@ -375,7 +370,7 @@ public abstract class ConsensusConformance extends SoleMemberRules {
 
       List<String> violations = new RandomFaults(cluster).run(Level.ofThisRun().pick(300, 1_500));
 
-      assertThat(violations).as("%d members", size).isEmpty();
+      requireNone(violations, size + " members have random faults");
     }
   }
 }

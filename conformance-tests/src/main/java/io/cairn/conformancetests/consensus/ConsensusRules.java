@@ -57,7 +57,7 @@ final class ConsensusRules {
                       C8,
                       "membership changes take effect one at a time, when they are applied and"
                           + " the state machine accepts them")
-                  .withUntested("promotion, removal, and changes while members fail"),
+                  .withUntested("the removal of a voter, and changes while members fail"),
               Rule.must(
                       C9,
                       "the state machine is called on a lane and never concurrently, also when"

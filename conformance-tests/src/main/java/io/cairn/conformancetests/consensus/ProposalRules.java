@@ -31,6 +31,10 @@ abstract class ProposalRules {
 
   private static final int MANY_CHARACTERS = 200;
 
+  static final String CONVERGENCE =
+      "whether all members apply the same entries, and all proposals get a response, within a"
+          + " minute";
+
   /** Returns the fixture that creates the cluster's members. */
   protected abstract ConsensusFixture fixture();
 
@@ -92,7 +96,7 @@ abstract class ProposalRules {
       List<Command> commands = propose(cluster.alone(), 50);
       boolean converged = cluster.converges();
 
-      assertThat(converged).isTrue();
+      assertThat(converged).as(CONVERGENCE).isTrue();
       assertThat(cluster.alone().machine().applied()).isEqualTo(texts(commands));
       assertThat(cluster.ledger().breaches(ConsensusRules.C1)).isEmpty();
     }
@@ -138,7 +142,7 @@ abstract class ProposalRules {
       member.propose();
       boolean converged = cluster.converges();
 
-      assertThat(converged).isTrue();
+      assertThat(converged).as(CONVERGENCE).isTrue();
       assertThat(member.machine().applied()).isEqualTo(cluster.ledger().texts()).hasSize(21);
       assertThat(before).isPositive();
       assertThat(cluster.ledger().breaches(ConsensusRules.C1)).isEmpty();
@@ -152,7 +156,7 @@ abstract class ProposalRules {
       propose(cluster.follower(), 50);
       boolean converged = cluster.converges();
 
-      assertThat(converged).isTrue();
+      assertThat(converged).as(CONVERGENCE).isTrue();
       assertThat(cluster.leader().machine().applied()).hasSize(100);
       assertThat(cluster.ledger().breaches(ConsensusRules.C1)).isEmpty();
     }
@@ -174,7 +178,7 @@ abstract class ProposalRules {
       boolean converged = cluster.converges();
 
       assertThat(cluster.ledger().breaches(ConsensusRules.C2)).isEmpty();
-      assertThat(converged).isTrue();
+      assertThat(converged).as(CONVERGENCE).isTrue();
       assertThat(cluster.ledger().texts()).hasSize(180);
       assertThat(cluster.members())
           .extracting(member -> member.machine().applied())
@@ -196,7 +200,7 @@ abstract class ProposalRules {
       boolean converged = cluster.converges();
 
       assertThat(cluster.ledger().breaches(ConsensusRules.C2)).isEmpty();
-      assertThat(converged).isTrue();
+      assertThat(converged).as(CONVERGENCE).isTrue();
     }
   }
 
@@ -213,7 +217,7 @@ abstract class ProposalRules {
       cluster.members().forEach(member -> commands.addAll(propose(member, 10)));
       boolean converged = cluster.converges();
 
-      assertThat(converged).isTrue();
+      assertThat(converged).as(CONVERGENCE).isTrue();
       assertThat(cluster.ledger().breaches(ConsensusRules.C3)).isEmpty();
       assertThat(commands).allMatch(Command::isApplied);
       assertThat(cluster.ledger().withoutExactlyOneResponse()).isEmpty();
@@ -234,7 +238,7 @@ abstract class ProposalRules {
 
       assertThat(cluster.ledger().repeated()).isEmpty();
       assertThat(cluster.ledger().withoutExactlyOneResponse()).isEmpty();
-      assertThat(converged).isTrue();
+      assertThat(converged).as(CONVERGENCE).isTrue();
     }
 
     @Test
@@ -273,7 +277,7 @@ abstract class ProposalRules {
       cluster.world().passMillis(2L * Cluster.REQUEST_MILLIS);
 
       assertThat(cluster.ledger().appliedThoughDropped()).isEmpty();
-      assertThat(converged).isTrue();
+      assertThat(converged).as(CONVERGENCE).isTrue();
     }
 
     /** Entries that a leader appends after losing its quorum may still be committed later. */
@@ -296,7 +300,7 @@ abstract class ProposalRules {
 
       assertThat(commands).allMatch(command -> command.responses() == 1);
       assertThat(cluster.ledger().appliedThoughDropped()).isEmpty();
-      assertThat(converged).isTrue();
+      assertThat(converged).as(CONVERGENCE).isTrue();
     }
   }
 
@@ -356,7 +360,7 @@ abstract class ProposalRules {
       assertThat(dropped)
           .allMatch(command -> command.drops().equals(List.of(DropReason.OVERLOADED)));
       assertThat(cluster.ledger().appliedThoughDropped()).isEmpty();
-      assertThat(converged).isTrue();
+      assertThat(converged).as(CONVERGENCE).isTrue();
       assertThat(later.isApplied()).as("proposals are accepted again").isTrue();
     }
 

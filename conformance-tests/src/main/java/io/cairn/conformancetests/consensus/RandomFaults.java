@@ -40,6 +40,38 @@ final class RandomFaults {
     return settle();
   }
 
+  /** What happens to a busy cluster. */
+  enum Event {
+    NOTHING,
+    TRANSFER_OF_LEADERSHIP,
+    ISOLATED_LEADER,
+    POWER_CUT_OF_ALL
+  }
+
+  /** Proposes and reads on all members faster than messages travel. Returns the violations. */
+  List<String> runBusy(Event event) {
+    Member leader = cluster.leader();
+    for (int step = 0; step < 300; step++) {
+      cluster.members().get(world.random().nextInt(cluster.members().size())).propose();
+      cluster.running().forEach(this::read);
+      if (step == 200) {
+        switch (event) {
+          case NOTHING -> {}
+          case TRANSFER_OF_LEADERSHIP -> {
+            var _ = leader.consensus().transferLeadership(cluster.follower().id());
+          }
+          case ISOLATED_LEADER -> cluster.network().isolate(leader.id());
+          case POWER_CUT_OF_ALL -> {
+            cluster.members().forEach(Member::cutPower);
+            cluster.members().forEach(Member::start);
+          }
+        }
+      }
+      world.passMillis(step < 240 ? 1 : 50);
+    }
+    return settle();
+  }
+
   /** What a member has missed. */
   enum Lag {
     MANY_ENTRIES,
@@ -157,8 +189,8 @@ final class RandomFaults {
       ledger
           .appliedCommands()
           .filter(command -> !applied.contains(command.text()))
-          .forEach(
-              command -> violations.add("member %d has lost %s".formatted(member.id(), command)));
+          .forEach(command ->
+              violations.add("C1: member %d has lost %s".formatted(member.id(), command)));
     }
   }
 

@@ -4,6 +4,7 @@ package io.cairn.conformancetests.decorator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.google.common.collect.Lists;
 import io.cairn.conformancetests.explore.Explorer;
 import io.cairn.conformancetests.report.BrokenRule;
 import io.cairn.conformancetests.report.Remark;
@@ -21,7 +22,10 @@ import io.cairn.spi.store.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -64,7 +68,7 @@ public abstract class DecoratorConformance {
   }
 
   @AfterEach
-  final void disposeBackend() {
+  final void disposeBackend() throws Exception {
     backend.dispose();
   }
 
@@ -115,20 +119,80 @@ public abstract class DecoratorConformance {
   }
 
   @Test
+  @TestsRule(DecoratorRules.D3)
+  final void everyKindOfBatchIsOneCommitThatABarrierCovers() {
+    Bytes key = Bytes.utf8("k1000");
+    byte[] large = new byte[3 << 20];
+    new SplittableRandom(3).nextBytes(large);
+    List<Mutation> kinds =
+        List.of(
+            new Mutation.Put(META, key, Bytes.EMPTY),
+            new Mutation.Delete(TABLE, key),
+            new Mutation.DeleteRange(TABLE, key, Bytes.EMPTY));
+    List<List<Mutation>> batches = new ArrayList<>(Lists.cartesianProduct(kinds, kinds));
+    batches.add(
+        List.of(
+            new Mutation.Put(TABLE, key, Bytes.of(large)),
+            new Mutation.Put(META, key, Bytes.of(large))));
+    try (StorageEngine engine = open()) {
+      for (List<Mutation> batch : batches) {
+        engine.commit(ROWS.subList(0, 2));
+        engine.barrier();
+        backend.calls.clear();
+
+        engine.commit(batch);
+        assertThat(count("commit")).as("the commits for one batch").isOne();
+        engine.barrier();
+        engine.reclaim();
+
+        assertThat(backend.calls)
+            .as(
+                "the calls for a batch of %s, a barrier and a reclaim",
+                batch.stream().map(each -> each.getClass().getSimpleName()).toList())
+            .containsSubsequence("commit", "barrier", "reclaim");
+      }
+    }
+  }
+
+  @Test
+  @TestsRule(DecoratorRules.D1)
+  final void everyViewAndCursorIsClosed() {
+    useEngine();
+
+    assertThat(count("StorageView.close"))
+        .as("the closed views of the wrapped engine")
+        .isGreaterThanOrEqualTo(count("view"));
+    assertThat(count("Cursor.close"))
+        .as("the closed cursors of the wrapped engine")
+        .isGreaterThanOrEqualTo(count("StorageView.scan") + count("StorageView.scanReverse"));
+  }
+
+  @Test
   @TestsRule(DecoratorRules.D4)
   final void exceptionsKeepTheirClass() {
     IOException cause = new IOException("injected");
-    for (String call : List.of("open", "view", "read", "commit", "barrier", "reclaim")) {
+    useEngine();
+    backend.calls.clear();
+    useEngine();
+    for (String call : new TreeSet<>(backend.calls)) {
       for (StorageException failure :
           List.of(
               new StorageException.Full("injected", cause),
               new StorageException.Damaged("injected"),
+              call.equals("open")
+                  ? new StorageException.InUse("injected")
+                  : new StorageException.Refused("injected"),
               new StorageException.Failed("injected", cause))) {
+        backend.calls.clear();
         backend.fail(call, failure);
 
         assertThat(catchThrowable(this::useEngine))
             .as("the exception after a failed %s", call)
             .hasSameClassAs(failure);
+        if (!call.equals("open") && count("close") == 0) {
+          throw new BrokenRule(
+              DecoratorRules.D3, "after a failed " + call + ", the wrapped engine stays open");
+        }
       }
     }
   }
@@ -138,7 +202,7 @@ public abstract class DecoratorConformance {
   final void wrongOptionFailsTheOpenOrShowsInTheCheckRow(TestReporter reporter) {
     StorageDecorator wrong = fixture().withWrongOption().orElse(null);
     if (wrong == null) {
-      Remark.NOT_TRIED.publish(reporter, "a wrong option (the fixture has none)");
+      Remark.NOT_APPLICABLE.publish(reporter, "a wrong option (the fixture has none)");
       return;
     }
     var check =
@@ -171,9 +235,19 @@ public abstract class DecoratorConformance {
     }
   }
 
+  private int count(String call) {
+    return Collections.frequency(backend.calls, call);
+  }
+
   private void useEngine() {
     try (StorageEngine engine = open()) {
       var _ = rowsOf(engine);
+      try (StorageView view = engine.view();
+          Cursor cursor = view.scanReverse(TABLE, Bytes.EMPTY, Bytes.EMPTY)) {
+        var _ = cursor.next();
+        view.get(TABLE, List.of(Bytes.utf8("k1000")), (_, _) -> {});
+      }
+      var _ = engine.size();
       engine.commit(ROWS.subList(0, 1));
       engine.barrier();
       engine.reclaim();

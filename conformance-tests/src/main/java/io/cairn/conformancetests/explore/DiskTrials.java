@@ -56,7 +56,7 @@ final class DiskTrials {
     }
   }
 
-  private final Subject subject;
+  private Subject subject;
   private final Sampler sampler;
   private final Set<String> mappedFiles = new TreeSet<>();
   private final List<String> refusedZeros = new ArrayList<>();
@@ -230,8 +230,16 @@ final class DiskTrials {
   private Run rehearse(List<Step> steps) {
     if (histories++ == 0) {
       // Native libraries are unpacked at the first open, which would flood the trace.
-      subject.inNewDirectory(directory ->
-          new Execution(subject, directory, List.of(Contents.EMPTY), null, null).run(List.of()));
+      try {
+        subject.inNewDirectory(directory ->
+            new Execution(subject, directory, List.of(Contents.EMPTY), null, null).run(List.of()));
+      } catch (BrokenRule e) {
+        if (!e.rule().equals("S11")) {
+          throw e;
+        }
+        // S11 has its own test for a leak in every history, which must not hide a loss of data.
+        subject = new Subject(subject.backend(), subject.scratch(), subject.natives(), true);
+      }
     }
     return subject.inNewDirectory(directory -> record(directory, List.of(Contents.EMPTY), steps));
   }

@@ -136,7 +136,7 @@ final class Execution {
       }
     }
     List<String> open = Subject.openFiles(directory);
-    if (!open.isEmpty()) {
+    if (!open.isEmpty() && !subject.mayLeakFiles()) {
       throw new BrokenRule("S11", "no engine is open, but these files are: " + open);
     }
   }

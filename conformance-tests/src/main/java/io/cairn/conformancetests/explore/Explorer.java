@@ -55,7 +55,7 @@ public final class Explorer {
 
   /** Creates an explorer whose engines live below {@code scratch}. Both directories must exist. */
   public Explorer(StorageBackend backend, Path scratch, Path nativeDirectory) {
-    subject = new Subject(backend, scratch, nativeDirectory);
+    subject = new Subject(backend, scratch, nativeDirectory, false);
   }
 
   /**
@@ -78,6 +78,19 @@ public final class Explorer {
           steps -> trials.cutPower(steps, count));
     }
     return trials.summary();
+  }
+
+  /**
+   * Recovers from power cuts in one long history. It writes until the engine reuses space, but at
+   * least a quarter of {@code mebibytesMax}.
+   *
+   * @return a description of what was tried
+   */
+  public String exploreAging(long seed, int cuts, int mebibytesMax) {
+    Aging aging = Aging.draw(subject, seed, Math.ceilDiv(mebibytesMax, 4), mebibytesMax);
+    DiskTrials trials = new DiskTrials(subject, seed);
+    check(aging.steps(), "replayWithPowerCuts(", steps -> trials.cutPower(steps, cuts));
+    return trials.summary().images() + " power cuts in " + aging.description();
   }
 
   /** Runs up to this many histories in which a system call has the fault. */

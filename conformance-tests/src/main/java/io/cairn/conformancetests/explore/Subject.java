@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Objects;
 
 /** A backend under test, and the directories that it may use. */
-record Subject(StorageBackend backend, Path scratch, Path natives) {
+record Subject(StorageBackend backend, Path scratch, Path natives, boolean mayLeakFiles) {
   /** The rule of a failure that may have many causes, such as a wrong result of a read. */
   static final String ANY_RULE = "S1-S13";
 

@@ -11,18 +11,21 @@ import io.cairn.spi.auth.Requester;
 import io.cairn.spi.interceptor.AsyncInterceptor;
 import io.cairn.spi.interceptor.Request;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Compare;
 import io.cairn.spi.store.DeleteRequest;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.Operation;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.Refusal;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.TxnRequest;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -79,6 +82,14 @@ public abstract class InterceptorConformance {
   @TestsRule(InterceptorRules.I1)
   final void allowedExampleIsAllowed() throws InterruptedException {
     assertThat(allows(subject.allowed())).as("whether %s is allowed", subject.allowed()).isTrue();
+    for (Operation forbidden : subject.forbidden()) {
+      var _ = allows(forbidden);
+    }
+    assertThat(allows(asDecoded(subject.allowed())))
+        .as(
+            "whether %s is allowed after refusals, with its bytes inside larger arrays",
+            subject.allowed())
+        .isTrue();
   }
 
   @Test
@@ -97,12 +108,25 @@ public abstract class InterceptorConformance {
               Request.of(sender, txn()),
               Request.ofWatch(sender, KeyRange.ALL),
               Request.ofLeaseGrant(sender, Long.MAX_VALUE),
-              Request.of(sender, Request.Kind.COMPACT),
-              Request.of(sender, Request.Kind.LEASE_REVOKE),
+              Request.ofLeaseGrant(sender, 0),
+              Request.ofLeaseGrant(sender, Long.MIN_VALUE),
+              Request.of(sender, txn(new Operation.Missing())),
               Request.ofLeaseRevoke(sender, -1, _ -> CompletableFuture.completedFuture(true)),
-              Request.of(sender, Request.Kind.LEASE_QUERY),
-              Request.of(sender, Request.Kind.ROUTE))) {
+              Request.ofLeaseRevoke(sender, 0, _ -> CompletableFuture.completedFuture(false)),
+              Request.ofLeaseRevoke(
+                  sender,
+                  1,
+                  _ -> CompletableFuture.failedFuture(Refusal.UNAVAILABLE.because("no leader"))))) {
         var _ = allows(request);
+      }
+      for (Request.Kind kind :
+          EnumSet.complementOf(
+              EnumSet.of(
+                  Request.Kind.RANGE, Request.Kind.PUT, Request.Kind.DELETE, Request.Kind.WATCH))) {
+        var _ = allows(Request.of(sender, kind));
+      }
+      for (Operation forbidden : subject.forbidden()) {
+        var _ = allows(Request.of(sender, forbidden));
       }
     }
   }
@@ -120,6 +144,14 @@ public abstract class InterceptorConformance {
               put.value().slice(0, put.value().length() / 2))) {
         var _ = allows(PutRequest.of(put.key(), odd));
         var _ = allows(PutRequest.of(odd, put.value()));
+        var _ = allows(new PutRequest(put.key(), odd, -1, true, true, true));
+        for (KeyRange range :
+            List.of(
+                KeyRange.single(odd), new KeyRange(put.key(), odd), new KeyRange(odd, put.key()))) {
+          var _ = allows(RangeRequest.of(range));
+          var _ = allows(new DeleteRequest(range, false));
+          var _ = allows(Request.ofWatch(subject.requester(), range));
+        }
       }
     }
   }
@@ -133,15 +165,40 @@ public abstract class InterceptorConformance {
     }
     Operation allowed = subject.allowed();
     for (Operation forbidden : subject.forbidden()) {
+      var _ = allows(allowed);
       assertRefused(forbidden);
+      assertRefused(asDecoded(forbidden));
       assertRefused(txn(forbidden));
       List<Operation> many = new ArrayList<>(Collections.nCopies(127, allowed));
       many.add(forbidden);
       assertRefused(new TxnRequest(List.of(), many, List.of()));
       assertRefused(txn(forbidden, allowed));
+      assertRefused(new TxnRequest(List.of(), Collections.nCopies(128, allowed), many));
+      Compare compare =
+          new Compare(
+              Compare.Result.EQUAL,
+              Compare.Target.VERSION,
+              KeyRange.single(Bytes.utf8("other")),
+              Compare.Operand.None.INSTANCE);
+      assertRefused(new TxnRequest(List.of(compare), List.of(), List.of(forbidden)));
+      if (forbidden instanceof PutRequest put) {
+        assertRefused(
+            new PutRequest(
+                put.key(), put.value(), put.lease(), true, put.ignoreValue(), put.ignoreLease()));
+        for (Operation sameKey :
+            List.of(
+                new PutRequest(put.key(), Bytes.EMPTY, 0, false, true, true),
+                PutRequest.of(
+                    put.key(), allowed instanceof PutRequest good ? good.value() : Bytes.EMPTY),
+                new DeleteRequest(KeyRange.single(put.key()), false))) {
+          assertRefused(new TxnRequest(List.of(compare), List.of(forbidden), List.of(sameKey)));
+          assertRefused(new TxnRequest(List.of(compare), List.of(sameKey), List.of(forbidden)));
+        }
+      }
       for (Operation other :
           List.of(
               RangeRequest.of(KeyRange.single(Bytes.utf8("other"))),
+              PutRequest.of(Bytes.utf8("other"), Bytes.EMPTY),
               new DeleteRequest(KeyRange.single(Bytes.utf8("other")), false))) {
         assertRefused(txn(other, forbidden, other));
       }
@@ -231,6 +288,29 @@ public abstract class InterceptorConformance {
     return Request.of(
         subject.requester(),
         new TxnRequest(List.of(), List.of(subject.allowed()), subject.forbidden()));
+  }
+
+  /** The server decodes without copying, so keys and values are slices of the received message. */
+  private static Operation asDecoded(Operation operation) {
+    return switch (operation) {
+      case PutRequest put ->
+          new PutRequest(
+              embed(put.key()),
+              embed(put.value()),
+              put.lease(),
+              put.prevKv(),
+              put.ignoreValue(),
+              put.ignoreLease());
+      case DeleteRequest(KeyRange(Bytes key, Bytes end), boolean prevKv) ->
+          new DeleteRequest(new KeyRange(embed(key), embed(end)), prevKv);
+      case RangeRequest _, TxnRequest _, Operation.Missing _ -> operation;
+    };
+  }
+
+  private static Bytes embed(Bytes bytes) {
+    byte[] array = new byte[bytes.length() + 6];
+    bytes.copyTo(array, 3);
+    return Bytes.of(array, 3, bytes.length());
   }
 
   private static TxnRequest txn(Operation... operations) {

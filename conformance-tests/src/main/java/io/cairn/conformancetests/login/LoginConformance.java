@@ -40,10 +40,11 @@ public abstract class LoginConformance {
     LoginFixture.Subject subject = fixture().open();
 
     Optional<Account> first = subject.check().check(subject.name(), subject.password());
+    var _ = subject.check().check(subject.name(), "x" + subject.password());
     Optional<Account> second = subject.check().check(subject.name(), subject.password());
 
     assertThat(first).as("the account of the fixture's credentials").isPresent();
-    assertThat(second).as("the account at the second login").isEqualTo(first);
+    assertThat(second).as("the account after a failed login").isEqualTo(first);
   }
 
   @Test
@@ -59,6 +60,7 @@ public abstract class LoginConformance {
             password.substring(0, password.offsetByCodePoints(password.length(), -1)),
             password + "x",
             password + " ",
+            " " + password,
             password.toUpperCase(Locale.ROOT),
             password.toLowerCase(Locale.ROOT))) {
       if (!wrong.equals(password)) {
@@ -72,11 +74,20 @@ public abstract class LoginConformance {
   final void unknownNamesAreRefusedWithTheRightPassword() throws IOException {
     LoginFixture.Subject subject = fixture().open();
     String name = subject.name();
+    String password = subject.password();
+    var _ = subject.check().check(name, password);
 
     for (String unknown :
         List.of("", name.substring(0, name.offsetByCodePoints(name.length(), -1)), name + "x")) {
       assertRefused(subject, unknown, subject.password(), "an unknown name");
     }
+    assertRefused(subject, name + "x", "", "an unknown name without a password");
+    int split = password.offsetByCodePoints(0, 1);
+    assertRefused(
+        subject,
+        name + password.substring(0, split),
+        password.substring(split),
+        "a name that ends with the start of the password");
   }
 
   @Test
@@ -87,6 +98,18 @@ public abstract class LoginConformance {
     for (String special : SPECIAL) {
       assertRefused(subject, special, subject.password(), "the name [" + special + "]");
       assertRefused(subject, subject.name(), special, "the password [" + special + "]");
+    }
+    for (String suffix : List.of("*", "%", "'--", ":x", "\nx", "\0x", "/.")) {
+      assertRefused(
+          subject,
+          subject.name() + suffix,
+          subject.password(),
+          "the name followed by [" + suffix + "]");
+      assertRefused(
+          subject,
+          subject.name(),
+          subject.password() + suffix,
+          "the password followed by [" + suffix + "]");
     }
     assertRefused(subject, "n".repeat(60_000), subject.password(), "a long name");
     assertRefused(subject, subject.name(), "p".repeat(60_000), "a long password");

@@ -9,6 +9,7 @@ import io.cairn.apiprotos.etcdserverpb.Compare;
 import io.cairn.apiprotos.etcdserverpb.Compare.CompareResult;
 import io.cairn.apiprotos.etcdserverpb.Compare.CompareTarget;
 import io.cairn.apiprotos.etcdserverpb.DeleteRangeRequest;
+import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeResponse;
 import io.cairn.apiprotos.etcdserverpb.RequestOp;
@@ -22,6 +23,9 @@ import io.cairn.conformancetests.report.TestsRule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -264,5 +268,102 @@ final class HistoryRules {
           .as("revision %d", revision)
           .isEqualTo(model.apply(op(range)).getFirst().kvs());
     }
+  }
+
+  @Test
+  @TestsRule("HISTORY-3")
+  @RuleText(
+      "each pair of options of a put, a deletion or a range has the same effect alone and anywhere"
+          + " in a transaction")
+  void pairsOfOptionsWorkInEveryPlace(Client client) {
+    long lease = client.lease(600);
+    NaiveStore model = new NaiveStore(client.revision());
+    Consumer<RequestOp> check =
+        request -> {
+          List<NaiveStore.Result> expected = model.apply(request);
+          assertThat(send(client, request, model))
+              .as("the response to %s", request)
+              .isEqualTo(expected);
+        };
+    "cadbeda"
+        .chars()
+        .forEach(name ->
+            check.accept(op(Requests.put(client.key("k" + (char) name), "v" + name * 3 % 5))));
+    long middle = model.first() + 4;
+    ByteString key = client.key("kb");
+    List<Consumer<RangeRequest.Builder>> ofRanges =
+        List.of(
+            range -> range.setLimit(2),
+            range -> range.setRevision(middle),
+            range -> range.setKeysOnly(true),
+            range -> range.setCountOnly(true),
+            range -> range.setSortOrder(RangeRequest.SortOrder.DESCEND),
+            range ->
+                range
+                    .setSortOrder(RangeRequest.SortOrder.ASCEND)
+                    .setSortTarget(RangeRequest.SortTarget.MOD),
+            range ->
+                range
+                    .setSortOrder(RangeRequest.SortOrder.DESCEND)
+                    .setSortTarget(RangeRequest.SortTarget.CREATE),
+            range -> range.setMinModRevision(middle),
+            range -> range.setMaxModRevision(middle),
+            range -> range.setMinCreateRevision(middle),
+            range -> range.setMaxCreateRevision(middle));
+    long otherLease = client.lease(600);
+    List<Consumer<PutRequest.Builder>> ofPuts =
+        List.of(
+            put -> put.setPrevKv(true),
+            put -> put.setLease(otherLease),
+            put -> put.setIgnoreValue(true).clearValue(),
+            put -> put.setIgnoreLease(true).clearLease());
+    List<Consumer<DeleteRangeRequest.Builder>> ofDeletions =
+        List.of(delete -> delete.setPrevKv(true), delete -> delete.setRangeEnd(client.key("kd")));
+
+    pairs(() -> Requests.rangeOf(client.prefix()), ofRanges)
+        .flatMap(range -> places(op(range), client))
+        .forEach(check);
+    Stream.concat(
+            pairs(() -> Requests.put(key, "new"), ofPuts).map(Requests::op),
+            pairs(() -> Requests.delete(key), ofDeletions).map(Requests::op))
+        .flatMap(write -> places(write, client))
+        .forEach(write -> {
+          check.accept(
+              op(
+                  TxnRequest.newBuilder()
+                      .addSuccess(op(Requests.put(key, "old").setLease(lease)))
+                      .addSuccess(op(Requests.put(client.key("kc"), "old")))));
+          check.accept(write);
+          check.accept(op(Requests.rangeOf(client.prefix())));
+        });
+  }
+
+  /** Returns a request for each option, and for each pair of them. */
+  private static <B> Stream<B> pairs(Supplier<B> plain, List<Consumer<B>> options) {
+    List<B> requests = new ArrayList<>();
+    for (int i = 0; i < options.size(); i++) {
+      for (Consumer<B> second : options.subList(i, options.size())) {
+        requests.add(plain.get());
+        options.get(i).andThen(second).accept(requests.getLast());
+      }
+    }
+    return requests.stream();
+  }
+
+  /** Returns a request alone, in each branch of a transaction, and in a nested one. */
+  private static Stream<RequestOp> places(RequestOp request, Client client) {
+    RequestOp onFailure =
+        op(
+            TxnRequest.newBuilder()
+                .addCompare(
+                    Requests.compare(
+                            client.key("absent"), CompareTarget.VERSION, CompareResult.EQUAL)
+                        .setVersion(1))
+                .addFailure(request));
+    return Stream.of(
+        request,
+        op(TxnRequest.newBuilder().addSuccess(request)),
+        onFailure,
+        op(TxnRequest.newBuilder().addSuccess(onFailure)));
   }
 }

@@ -99,7 +99,8 @@ final class NaiveStore {
     KeyValue.Builder kv =
         KeyValue.newBuilder()
             .setKey(request.getKey())
-            .setValue(request.getValue())
+            .setValue(old != null && request.getIgnoreValue() ? old.getValue() : request.getValue())
+            .setLease(old != null && request.getIgnoreLease() ? old.getLease() : request.getLease())
             .setCreateRevision(old == null ? revision + 1 : old.getCreateRevision())
             .setModRevision(revision + 1)
             .setVersion(old == null ? 1 : old.getVersion() + 1);
@@ -141,9 +142,20 @@ final class NaiveStore {
                 .filter(kv ->
                     (request.getMinModRevision() == 0
                             || kv.getModRevision() >= request.getMinModRevision())
+                        && kv.getCreateRevision() >= request.getMinCreateRevision()
+                        && (request.getMaxModRevision() == 0
+                            || kv.getModRevision() <= request.getMaxModRevision())
                         && (request.getMaxCreateRevision() == 0
                             || kv.getCreateRevision() <= request.getMaxCreateRevision()))
                 .toList());
+    left.sort(
+        switch (request.getSortTarget()) {
+          case KEY, UNRECOGNIZED -> Comparator.comparing(KeyValue::getKey, UNSIGNED);
+          case VALUE -> Comparator.comparing(KeyValue::getValue, UNSIGNED);
+          case VERSION -> Comparator.comparingLong(KeyValue::getVersion);
+          case CREATE -> Comparator.comparingLong(KeyValue::getCreateRevision);
+          case MOD -> Comparator.comparingLong(KeyValue::getModRevision);
+        });
     if (request.getSortOrder() == RangeRequest.SortOrder.DESCEND) {
       left = new ArrayList<>(left.reversed());
     }

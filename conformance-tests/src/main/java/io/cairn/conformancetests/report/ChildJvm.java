@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.report;
 
+import io.cairn.conformancetests.plugin.FixedSettings;
 import io.cairn.spi.storage.StorageBackend;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** Starts a JVM that opens the backend under test. Only the kits use this class. */
 public final class ChildJvm {
@@ -29,7 +31,9 @@ public final class ChildJvm {
     return command;
   }
 
-  /** Finds a backend in {@code jars}, or on the class path if {@code jars} is empty. */
+  /**
+   * Finds and configures a backend in {@code jars}, or on the class path if {@code jars} is empty.
+   */
   public static StorageBackend backend(String name, List<String> jars) throws CannotRunException {
     ClassLoader classes =
         jars.isEmpty() ? ChildJvm.class.getClassLoader() : SubjectJars.of(jars).pluginLoader();
@@ -38,6 +42,7 @@ public final class ChildJvm {
         .map(listed -> (StorageBackend) listed.get())
         .filter(backend -> backend.descriptor().name().equals(name))
         .findAny()
+        .map(backend -> backend.configure(FixedSettings.context(backend, Map.of())))
         .orElseThrow(() -> new IllegalArgumentException("no storage backend '" + name + "'"));
   }
 }

@@ -3,6 +3,7 @@ package io.cairn.conformancetests.report;
 
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
+import io.cairn.conformancetests.internal.UsedOptions;
 import io.cairn.spi.plugin.PluginDescriptor;
 import java.time.Duration;
 import java.time.Instant;
@@ -119,10 +120,12 @@ public final class Examination {
             .enablePostDiscoveryFilterAutoRegistration(false)
             .addTestExecutionListeners(listener)
             .build();
-    try (LauncherSession session = LauncherFactory.openSession(config)) {
+    try (UsedOptions used = UsedOptions.record();
+        LauncherSession session = LauncherFactory.openSession(config)) {
       given.forEach((type, value) -> Given.put(session.getStore(), type, value));
       Given.put(session.getStore(), RuleListener.class, listener);
       session.getLauncher().execute(request);
+      parameters.putAll(used.parameters());
     }
     return new Report(
         catalogue.kit(),

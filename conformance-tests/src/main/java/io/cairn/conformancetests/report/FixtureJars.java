@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.report;
 
+import io.cairn.conformancetests.internal.UsedOptions;
 import java.lang.reflect.InvocationTargetException;
 import java.net.URLClassLoader;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -23,6 +25,7 @@ public final class FixtureJars {
   public static List<String> optionLines(String subject) {
     return List.of(
         SubjectJars.OPTION_LINE,
+        UsedOptions.OPTION_LINE,
         "--fixture CLASS  the class in the jars that creates the " + subject);
   }
 
@@ -65,14 +68,20 @@ public final class FixtureJars {
   public static <T> Report examine(
       Options options, Class<T> type, Consumer<T> create, Function<T, Report> examination)
       throws CannotRunException {
-    T fixture = load(options, type);
-    Map<String, String> checksums = SubjectJars.of(options.list(JAR)).checksums();
-    try {
-      create.accept(fixture);
-    } catch (RuntimeException | LinkageError e) {
-      throw cannotCreate(options.require(FIXTURE), e);
+    try (UsedOptions used = UsedOptions.record()) {
+      T fixture = load(options, type);
+      Map<String, String> checksums = SubjectJars.of(options.list(JAR)).checksums();
+      try {
+        create.accept(fixture);
+      } catch (RuntimeException | LinkageError e) {
+        throw cannotCreate(options.require(FIXTURE), e);
+      }
+      Optional<String> unused = used.findUnused();
+      if (unused.isPresent()) {
+        throw new CannotRunException(unused.get());
+      }
+      return examination.apply(fixture).withParameters(used.parameters()).withParameters(checksums);
     }
-    return examination.apply(fixture).withParameters(checksums);
   }
 
   private static CannotRunException cannotCreate(String fixture, Throwable cause) {

@@ -3,7 +3,7 @@ package io.cairn.conformancetests.report;
 
 /** The outcome of one rule. */
 public enum Outcome {
-  /** Every test of the rule passed. */
+  /** Every test of the rule that applies ran to its end, and passed. */
   PASSED("passed"),
   /**
    * The rule needs a capability that the implementation declares as unsupported. The implementation
@@ -17,7 +17,7 @@ public enum Outcome {
   EXPLAINED("differs as explained"),
   /** A test of the rule failed. */
   FAILED("failed"),
-  /** No test of the rule completed. */
+  /** The rule has no test, or one of its tests did not run to its end. The notes say why. */
   NOT_TESTED("not tested"),
   /** The rule does not apply, given the implementation's capabilities. */
   NOT_APPLICABLE("not applicable");

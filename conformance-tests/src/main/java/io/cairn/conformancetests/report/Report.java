@@ -126,7 +126,7 @@ public record Report(
     List<String> rules = new ArrayList<>();
     for (RuleResult result : results) {
       if (result.outcome() == Outcome.NOT_TESTED) {
-        rules.add(result.rule().id());
+        rules.add((result.tests() > 0 ? "part of " : "") + result.rule().id());
       } else if (result.notes().stream().anyMatch(note -> note.startsWith(RuleListener.SKIPPED))) {
         rules.add("part of " + result.rule().id());
       }

@@ -106,7 +106,7 @@ final class ReportPage {
               + " in that case.";
       case EXPLAINED -> "tests failed that were declared as known differences before the run.";
       case FAILED -> "at least one test of the rule failed.";
-      case NOT_TESTED -> "no test of the rule completed.";
+      case NOT_TESTED -> "the rule has no test, or one of its tests did not run to its end.";
       case NOT_APPLICABLE -> "the rule does not apply to a subject with these capabilities.";
     };
   }

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.engine.TestExecutionResult;
@@ -106,7 +107,7 @@ final class RuleListener implements TestExecutionListener {
     if (remark == Remark.NOT_APPLICABLE || remark == Remark.NOT_TRIED) {
       uncounted.add(test.getUniqueId());
     }
-    for (Tally tally : tallies(test)) {
+    for (Tally tally : talliesBelow(test).toList()) {
       tally.remarks.add(remark);
       tally.notes.add(remark.note(text));
     }
@@ -176,10 +177,25 @@ final class RuleListener implements TestExecutionListener {
     if (concerned.isEmpty()) {
       strays.add(failure);
     }
+    String cause = thrown.orElse(null) instanceof BrokenRule own ? own.rule() : "its set-up";
+    talliesBelow(test)
+        .filter(tally -> !concerned.contains(tally))
+        .forEach(tally ->
+            tally.notes.add(
+                SKIPPED + "the rest of " + path(test) + ", because " + cause + " failed"));
   }
 
   private void note(TestIdentifier test, String note) {
-    tallies(test).forEach(tally -> tally.notes.add(note));
+    talliesBelow(test).forEach(tally -> tally.notes.add(note));
+  }
+
+  /** JUnit reports nothing for the tests of a class that is skipped or cannot start. */
+  private Stream<Tally> talliesBelow(TestIdentifier test) {
+    return Stream.concat(
+            Stream.of(test), Objects.requireNonNull(plan).getDescendants(test).stream())
+        .flatMap(each -> rules(each).stream())
+        .distinct()
+        .flatMap(id -> Stream.ofNullable(tallies.get(id)));
   }
 
   /**
@@ -286,11 +302,12 @@ final class RuleListener implements TestExecutionListener {
     if (!tally.failures.isEmpty()) {
       return explained ? Outcome.EXPLAINED : Outcome.FAILED;
     }
+    if (tally.remarks.contains(Remark.NOT_TRIED)
+        || tally.notes.stream().anyMatch(note -> note.startsWith(SKIPPED))) {
+      return Outcome.NOT_TESTED;
+    }
     if (tally.tests == 0) {
-      boolean untried =
-          tally.remarks.contains(Remark.NOT_TRIED)
-              || tally.notes.stream().anyMatch(note -> note.startsWith(SKIPPED));
-      return tally.remarks.contains(Remark.NOT_APPLICABLE) && !untried
+      return tally.remarks.contains(Remark.NOT_APPLICABLE)
           ? Outcome.NOT_APPLICABLE
           : Outcome.NOT_TESTED;
     }

@@ -4,6 +4,7 @@ package io.cairn.conformancetests.route;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.cairn.conformancetests.report.RuleExplainer;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.auth.Requester;
@@ -13,6 +14,7 @@ import io.cairn.spi.route.RouteRequest;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.StoreException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +22,11 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,14 +40,24 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 public abstract class RouteConformance {
   @RegisterExtension static final RuleExplainer EXPLAINER = new RuleExplainer(RouteRules.CATALOGUE);
 
-  private static final Caller CLIENT = new Caller("token", null, false, false, Caller.Call.ENDLESS);
+  private static final AtomicLong TOKENS = new AtomicLong();
   private static final List<Requester> SENDERS =
       List.of(
           new Requester("root", List.of("root"), true, "", "", false),
           new Requester("", List.of(), true, "", "", false),
           Requester.of("ann"));
   private static final List<String> ODD =
-      List.of("", "-1", "9".repeat(30), "../..", "\r\n", "\0\u00e9", "%\"\\(", "[".repeat(4000));
+      List.of(
+          "",
+          "0",
+          "-1",
+          "2147483648",
+          "9".repeat(30),
+          "../..",
+          "\r\n",
+          "\0\u00e9",
+          "%\"\\(",
+          "[".repeat(4000));
 
   private RouteFixture.Subject subject;
 
@@ -83,22 +99,60 @@ public abstract class RouteConformance {
   @Test
   @TestsRule(RouteRules.R3)
   final void storeIsCalledAsTheClient() {
-    forEachCall(call -> {
-      assertThat(call.store.callers()).as("the callers of %s", call.what).allMatch(CLIENT::equals);
-      assertThat(call.what.startsWith("GET ") && call.store.isChanged())
-          .as("whether %s writes", call.what)
-          .isFalse();
-    });
+    forEachCall(Call::requireOwnCaller);
+  }
+
+  @Test
+  @TestsRule(RouteRules.R3)
+  final void overlappingRequestsKeepTheirOwnCallers() throws Exception {
+    for (Route route : subject.routes().list()) {
+      RouteRequest request = exampleFor(route);
+      FutureTask<Call> second =
+          new FutureTask<>(() ->
+              call(
+                  route,
+                  request,
+                  SENDERS.getFirst(),
+                  new ScriptedStore(ScriptedStore.Script.FILLED, () -> {})));
+      // The wait is bounded, because a handler may serve one request at a time.
+      Runnable overlap =
+          () ->
+              Uninterruptibles.joinUninterruptibly(
+                  Thread.ofPlatform().daemon().start(second), Duration.ofSeconds(3));
+
+      Call first =
+          call(
+              route,
+              request,
+              SENDERS.getFirst(),
+              new ScriptedStore(ScriptedStore.Script.FILLED, overlap));
+
+      first.requireOwnCaller();
+      if (!first.store.callers().isEmpty()) {
+        second.get(1, TimeUnit.MINUTES).requireOwnCaller();
+      }
+    }
   }
 
   /** The outcome of one request. A refusal is not a failure. */
-  private record Call(String what, ScriptedStore store, @Nullable Throwable failure) {}
+  private record Call(
+      String what, Caller client, ScriptedStore store, @Nullable Throwable failure) {
+    void requireOwnCaller() {
+      assertThat(store.callers())
+          .as("the callers of %s, which must be its own client", what)
+          .allMatch(client::equals);
+      assertThat(what.startsWith("GET ") && store.isChanged())
+          .as("whether %s writes", what)
+          .isFalse();
+    }
+  }
 
   private void forEachCall(Consumer<Call> check) {
     for (Route route : subject.routes().list()) {
       for (RouteRequest request : requestsFor(route)) {
         for (ScriptedStore.Script script : ScriptedStore.Script.values()) {
-          SENDERS.forEach(sender -> check.accept(call(route, request, sender, script)));
+          SENDERS.forEach(sender ->
+              check.accept(call(route, request, sender, new ScriptedStore(script, () -> {}))));
         }
       }
     }
@@ -108,6 +162,11 @@ public abstract class RouteConformance {
     RouteRequest valid = exampleFor(route);
     String subpath = valid.subpath();
     List<RouteRequest> all = new ArrayList<>(List.of(valid));
+    all.add(new RouteRequest("", Map.of(), Map.of(), Bytes.EMPTY));
+    for (Bytes body :
+        List.of(Bytes.of(new byte[] {-1, -64}), valid.body().slice(0, valid.body().length() / 2))) {
+      all.add(new RouteRequest(subpath, valid.parameters(), valid.headers(), body));
+    }
     for (String odd : ODD) {
       all.add(new RouteRequest(subpath, valid.parameters(), valid.headers(), Bytes.utf8(odd)));
       if (route.name().endsWith("/")) {
@@ -128,12 +187,20 @@ public abstract class RouteConformance {
         subject.examples().get(route.name()), "the fixture has no example for " + route.name());
   }
 
-  /** Returns copies of {@code fields} in which one field is missing or has an odd value. */
+  /**
+   * Returns copies of {@code fields} in which one field is missing, is repeated or has an odd
+   * value.
+   */
   private static List<Map<String, List<String>>> variantsOf(Map<String, List<String>> fields) {
     List<Map<String, List<String>>> variants = new ArrayList<>();
     for (String name : fields.keySet()) {
       variants.add(new TreeMap<>(fields));
       variants.getLast().remove(name);
+      variants.add(new TreeMap<>(fields));
+      variants
+          .getLast()
+          .computeIfPresent(
+              name, (_, values) -> Stream.concat(values.stream(), values.stream()).toList());
       for (String odd : ODD) {
         variants.add(new TreeMap<>(fields));
         variants.getLast().put(name, List.of(odd));
@@ -143,9 +210,10 @@ public abstract class RouteConformance {
   }
 
   private static Call call(
-      Route route, RouteRequest request, Requester sender, ScriptedStore.Script script) {
-    var store = new ScriptedStore(script);
-    var context = new RouteContext(sender, CLIENT, store.service());
+      Route route, RouteRequest request, Requester sender, ScriptedStore store) {
+    var client =
+        new Caller("token" + TOKENS.incrementAndGet(), null, false, false, Caller.Call.ENDLESS);
+    var context = new RouteContext(sender, client, store.service());
     Throwable thrown =
         catchThrowable(() -> assertThat(respond(route, request, context)).isNotNull());
     Throwable cause =
@@ -153,7 +221,9 @@ public abstract class RouteConformance {
             ? thrown.getCause()
             : thrown;
     return new Call(
-        "%s on %s by '%s' (store: %s)".formatted(route.name(), request, sender.user(), script),
+        "%s on %s by '%s' (store: %s)"
+            .formatted(route.name(), request, sender.user(), store.script()),
+        client,
         store,
         cause instanceof StoreException ? null : thrown);
   }

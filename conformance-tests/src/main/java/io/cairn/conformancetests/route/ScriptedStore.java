@@ -21,6 +21,7 @@ import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.store.TxnRequest;
 import io.cairn.spi.store.TxnResult;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -36,6 +37,8 @@ final class ScriptedStore {
   enum Script {
     /** Every call is denied. */
     DENIES,
+    /** Every call fails, because there is no leader. */
+    FAILS,
     /** Every call but the first is denied. */
     DENIES_LATER,
     /** No key exists, and comparisons succeed. */
@@ -49,15 +52,24 @@ final class ScriptedStore {
   /** A handler that retries without end is denied after this many calls. */
   private static final int CALLS_MAX = 50;
 
+  private static final List<String> WRITES =
+      List.of("compact", "grant", "revoke", "add", "remove", "update", "promote", "moveLeader");
   private static final ResponseHeader HEADER = new ResponseHeader(1, 1, 2, 1);
 
   private final Script script;
+  private final Runnable duringFirstCall;
   private final List<Caller> callers = new ArrayList<>();
   private boolean isChanged;
   private boolean hasInvented;
 
-  ScriptedStore(Script script) {
+  /** {@code duringFirstCall} runs while the handler waits for the store. */
+  ScriptedStore(Script script, Runnable duringFirstCall) {
+    this.duringFirstCall = duringFirstCall;
     this.script = script;
+  }
+
+  Script script() {
+    return script;
   }
 
   StoreService service() {
@@ -68,7 +80,7 @@ final class ScriptedStore {
     return List.copyOf(callers);
   }
 
-  /** Whether a key has been put or deleted. */
+  /** Whether keys, leases, members or the history have been changed. */
   synchronized boolean isChanged() {
     return isChanged;
   }
@@ -83,23 +95,36 @@ final class ScriptedStore {
         Proxy.newProxyInstance(
             service.getClassLoader(),
             new Class<?>[] {service},
-            (_, method, arguments) ->
-                method.getDeclaringClass() == StoreService.class
-                    ? proxy(method.getReturnType())
-                    : call(method, arguments == null ? List.of() : Arrays.asList(arguments))));
+            (self, method, arguments) -> {
+              if (arguments != null) {
+                return call(method, Arrays.asList(arguments));
+              }
+              if (method.isDefault()) {
+                return InvocationHandler.invokeDefault(self, method);
+              }
+              return method.getDeclaringClass() == StoreService.class
+                  ? proxy(method.getReturnType())
+                  : call(method, List.of());
+            }));
   }
 
   private synchronized Object call(Method method, List<Object> arguments) {
     if (!arguments.isEmpty() && arguments.getFirst() instanceof Caller caller) {
       callers.add(caller);
+      if (callers.size() == 1) {
+        duringFirstCall.run();
+      }
     }
-    StoreException denied = new StoreException(new Reason.PermissionDenied());
+    isChanged |= WRITES.contains(method.getName());
+    StoreException denied =
+        new StoreException(
+            script == Script.FAILS ? new Reason.NoLeader() : new Reason.PermissionDenied());
     if (method.getReturnType() != CompletionStage.class) {
       throw denied;
     }
     int allowed =
         switch (script) {
-          case DENIES -> 0;
+          case DENIES, FAILS -> 0;
           case DENIES_LATER -> 1;
           case EMPTY, FILLED, CONTENDED -> CALLS_MAX;
         };

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.runner;
 
+import io.cairn.conformancetests.internal.UsedOptions;
 import io.cairn.conformancetests.report.CannotRunException;
 import io.cairn.conformancetests.report.KitCommand;
 import io.cairn.conformancetests.report.Level;
@@ -13,9 +14,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -66,7 +69,16 @@ final class Runner {
   }
 
   private Report examine(KitCommand command, Options options) throws CannotRunException {
+    Map<String, String> ofPlugin = new TreeMap<>();
+    for (String option : options.list("--option")) {
+      String[] parts = option.split("=", 2);
+      if (parts.length < 2) {
+        throw new CannotRunException("option '--option' must have the form NAME=VALUE");
+      }
+      ofPlugin.put(UsedOptions.PROPERTY + parts[0], parts[1]);
+    }
     try {
+      ofPlugin.forEach(System::setProperty);
       System.setProperty("cairn.kit.rules", String.join(",", options.list("--rule")));
       System.setProperty("cairn.kit.fail-fast", options.find("--fail-fast").orElse("false"));
       Report report = command.run(options, err);
@@ -79,6 +91,7 @@ final class Runner {
       }
       return report;
     } finally {
+      ofPlugin.keySet().forEach(System::clearProperty);
       System.clearProperty("cairn.kit.rules");
       System.clearProperty("cairn.kit.fail-fast");
     }

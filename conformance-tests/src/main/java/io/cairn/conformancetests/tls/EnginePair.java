@@ -99,4 +99,8 @@ public final class EnginePair {
   public int delegatedTasksOfListener() {
     return listener.delegatedTasks;
   }
+
+  int delegatedTasksOfClient() {
+    return client.delegatedTasks;
+  }
 }

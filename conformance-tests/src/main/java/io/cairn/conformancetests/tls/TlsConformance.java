@@ -2,8 +2,11 @@
 package io.cairn.conformancetests.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.cairn.conformancetests.report.BrokenRule;
 import io.cairn.conformancetests.report.Remark;
 import io.cairn.conformancetests.report.RuleExplainer;
 import io.cairn.conformancetests.report.TestsRule;
@@ -11,8 +14,12 @@ import io.cairn.spi.tls.TlsEngines;
 import io.cairn.spi.tls.TlsProvider;
 import io.cairn.spi.tls.TlsProvider.Role;
 import java.io.IOException;
-import java.util.Arrays;
+import java.security.cert.Certificate;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
@@ -50,6 +57,13 @@ public abstract class TlsConformance {
     return provider.open(role).engine(ADDRESS, 40_000);
   }
 
+  private static void assertRefused(SSLEngine client, SSLEngine listener) {
+    assertThatThrownBy(
+            () -> new EnginePair(client, listener).exchange("hello"),
+            "a handshake without a trusted certificate")
+        .isInstanceOf(SSLException.class);
+  }
+
   private static void offer(SSLEngine engine, String... protocols) {
     SSLParameters parameters = engine.getSSLParameters();
     parameters.setApplicationProtocols(protocols);
@@ -66,9 +80,10 @@ public abstract class TlsConformance {
       assertThat(fixture().provider().open(role)).isNotNull();
     }
 
-    @Test
-    void unreadableCertificateFailsTheListenerAndNotItsClients() {
-      assertThatThrownBy(() -> fixture().broken().open(Role.CLIENT_LISTENER))
+    @ParameterizedTest
+    @EnumSource
+    void unreadableCertificateFailsTheOpenAndNotAHandshake(Role role) {
+      assertThatThrownBy(() -> fixture().broken().open(role))
           .isInstanceOf(IOException.class)
           .message()
           .isNotBlank();
@@ -112,29 +127,25 @@ public abstract class TlsConformance {
       assertThat(listener.getApplicationProtocol()).isEqualTo("h2");
     }
 
-    @Test
-    void clientThatOffersBothGetsOneOfThem() throws Exception {
-      SSLEngine client = dial(fixture().provider(), "localhost");
-      offer(client, "h2", "http/1.1");
+    @ParameterizedTest
+    @EnumSource(names = {"CLIENT_LISTENER", "PEER_LISTENER"})
+    void listenerChoosesAKnownProtocolAndRefusesNoOffer(Role role) throws Exception {
+      TlsEngines clients = fixture().provider().open(Role.PEER_CONNECTION);
+      TlsEngines listeners = fixture().provider().open(role);
 
-      var _ =
-          new EnginePair(client, accept(fixture().provider(), Role.CLIENT_LISTENER))
-              .exchange("GET /");
-
-      assertThat(client.getApplicationProtocol()).isIn("h2", "http/1.1");
-    }
-
-    @Test
-    void clientsThatOfferOtherProtocolsOrNoneAreNotRefused() throws Exception {
-      for (String[] offered : new String[][] {{"http/1.1"}, {"other"}, {}}) {
-        SSLEngine client = dial(fixture().provider(), "localhost");
+      for (String[] offered :
+          new String[][] {{"h2", "http/1.1"}, {"http/1.1"}, {"other", "h2"}, {"other"}, {}}) {
+        SSLEngine client = clients.engine("localhost", PORT);
         offer(client, offered);
-
-        String come =
-            new EnginePair(client, accept(fixture().provider(), Role.CLIENT_LISTENER))
-                .exchange("GET /");
+        String come = new EnginePair(client, listeners.engine(ADDRESS, PORT)).exchange("GET /");
 
         assertThat(come).as("a client that offers %s", List.of(offered)).isEqualTo("GET /");
+        List<String> known = Stream.of(offered).filter(name -> !name.equals("other")).toList();
+        if (!known.isEmpty()) {
+          assertThat(client.getApplicationProtocol())
+              .as("the choice among %s", List.of(offered))
+              .isIn(known);
+        }
       }
     }
   }
@@ -171,15 +182,24 @@ public abstract class TlsConformance {
 
     @Test
     void outgoingConnectionRefusesCertificateForOtherHosts() throws Exception {
-      SSLEngine client = dial(fixture().provider(), "elsewhere.example");
-      SSLEngine listener = accept(fixture().provider(), Role.PEER_LISTENER);
+      TlsEngines clients = fixture().provider().open(Role.PEER_CONNECTION);
+      TlsEngines listeners = fixture().provider().open(Role.PEER_LISTENER);
+      var _ =
+          new EnginePair(clients.engine(ADDRESS, PORT), listeners.engine(ADDRESS, PORT))
+              .exchange("hello");
 
-      assertRefused(client, listener);
-    }
-
-    private static void assertRefused(SSLEngine client, SSLEngine listener) {
-      assertThatThrownBy(() -> new EnginePair(client, listener).exchange("hello"))
-          .isInstanceOf(SSLException.class);
+      for (String host :
+          List.of(
+              "elsewhere.example",
+              "localhost.example",
+              "a.localhost",
+              "127.0.0.11",
+              "2001:db8::1")) {
+        EnginePair pair =
+            new EnginePair(clients.engine(host, PORT), listeners.engine(ADDRESS, PORT));
+        assertThatThrownBy(() -> pair.exchange("hello"), "a handshake with the host %s", host)
+            .isInstanceOf(SSLException.class);
+      }
     }
   }
 
@@ -187,16 +207,19 @@ public abstract class TlsConformance {
   @TestsRule(TlsRules.K5)
   @DisplayName("K5 slow steps of a handshake run as delegated tasks")
   class Tasks {
-    @Test
-    void listenerDelegatesWhatTakesLong() throws Exception {
+    @ParameterizedTest
+    @EnumSource(names = {"CLIENT_LISTENER", "PEER_LISTENER"})
+    void bothSidesDelegateWhatTakesLong(Role role) throws Exception {
       EnginePair pair =
           new EnginePair(
-              dial(fixture().provider(), "localhost"),
-              accept(fixture().provider(), Role.PEER_LISTENER));
+              dial(fixture().provider(), "localhost"), accept(fixture().provider(), role));
 
       var _ = pair.exchange("hello");
 
-      assertThat(pair.delegatedTasksOfListener()).isPositive();
+      assertThat(pair.delegatedTasksOfListener()).as("the listener's delegated tasks").isPositive();
+      assertThat(pair.delegatedTasksOfClient())
+          .as("the outgoing connection's delegated tasks")
+          .isPositive();
     }
   }
 
@@ -218,11 +241,25 @@ public abstract class TlsConformance {
           });
     }
 
-    @Test
-    void sessionWithoutHandshakeHasNoIdentity() throws Exception {
-      TlsEngines engines = fixture().provider().open(Role.CLIENT_LISTENER);
+    @ParameterizedTest
+    @EnumSource(names = {"CLIENT_LISTENER", "PEER_LISTENER"})
+    void sessionWithoutVerifiedCertificateHasNoIdentity(Role role) throws Exception {
+      TlsEngines engines = fixture().provider().open(role);
+      SSLEngine waiting = engines.engine(ADDRESS, PORT);
+      SSLEngine verified = engines.engine(ADDRESS, PORT);
+      assertThat(engines.identify(waiting.getSession()))
+          .as("the identity before a handshake")
+          .isEmpty();
 
-      assertThat(engines.identify(engines.engine(ADDRESS, PORT).getSession())).isEmpty();
+      var _ = new EnginePair(dial(fixture().provider(), "localhost"), verified).exchange("hello");
+
+      engines
+          .identify(verified.getSession())
+          .ifPresent(
+              identity -> assertThat(identity.commonName()).isEqualTo(fixture().commonName()));
+      assertThat(engines.identify(waiting.getSession()))
+          .as("the identity after the handshake of another connection")
+          .isEmpty();
     }
   }
 
@@ -230,33 +267,68 @@ public abstract class TlsConformance {
   @TestsRule(TlsRules.K7)
   @DisplayName("K7 renewed certificates apply to new connections; invalid ones are ignored")
   class Renewals {
+    private int port = PORT;
+
+    /** A new or invalid certificate is followed by another renewal, which must apply too. */
     @ParameterizedTest
     @EnumSource
-    void newConnectionsUseTheLatestValidFiles(TlsFixture.Renewal renewal, TestReporter reporter)
+    void everyRoleUsesTheLatestValidFiles(TlsFixture.Renewal first, TestReporter reporter)
         throws Exception {
       TlsFixture fixture = fixture();
-      SSLEngine before = dial(fixture.provider(), "localhost");
-      SSLEngine after =
-          dial(
-              renewal == TlsFixture.Renewal.TRUST ? fixture.stranger() : fixture.provider(),
-              "localhost");
+      Map<Role, TlsEngines> friend = openAll(fixture.provider());
+      Map<Role, TlsEngines> stranger = openAll(fixture.stranger());
       TlsProvider provider = fixture.provider();
-      TlsEngines listener = provider.open(Role.CLIENT_LISTENER);
-      var _ = new EnginePair(before, listener.engine(ADDRESS, PORT)).exchange("hello");
-
-      if (!fixture.renew(provider, renewal)) {
-        Remark.NOT_APPLICABLE.publish(reporter, "the fixture cannot make the renewal " + renewal);
-        return;
+      Map<Role, TlsEngines> own = openAll(provider);
+      Map<Role, Certificate> shown = new EnumMap<>(Role.class);
+      for (Role role : Role.values()) {
+        shown.put(role, presented(role, own, friend));
       }
+      boolean trusts = first == TlsFixture.Renewal.TRUST;
 
-      assertThat(new EnginePair(after, listener.engine(ADDRESS, PORT)).exchange("hello"))
-          .isEqualTo("hello");
-      assertThat(
-              Arrays.equals(
-                  before.getSession().getPeerCertificates(),
-                  after.getSession().getPeerCertificates()))
-          .as("the listener presents the same certificate")
-          .isEqualTo(renewal != TlsFixture.Renewal.CERTIFICATE);
+      for (TlsFixture.Renewal renewal :
+          trusts ? List.of(first) : List.of(first, TlsFixture.Renewal.CERTIFICATE)) {
+        if (!fixture.renew(provider, renewal)) {
+          Remark.NOT_TRIED.publish(
+              reporter, "the renewal " + renewal + " (the fixture cannot make it)");
+          return;
+        }
+        for (Role role : Role.values()) {
+          Certificate now = presented(role, own, trusts ? stranger : friend);
+          assertThat(now.equals(shown.put(role, now)))
+              .as("whether %s presents the same certificate after the renewal %s", role, renewal)
+              .isEqualTo(renewal != TlsFixture.Renewal.CERTIFICATE);
+          if (!trusts
+              && renewal == first
+              && catchThrowable(() -> presented(role, own, stranger)) == null) {
+            throw new BrokenRule(
+                TlsRules.K4,
+                "%s accepts an unknown CA after the renewal %s".formatted(role, renewal));
+          }
+        }
+      }
+    }
+
+    private static Map<Role, TlsEngines> openAll(TlsProvider provider) throws IOException {
+      Map<Role, TlsEngines> all = new EnumMap<>(Role.class);
+      for (Role role : Role.values()) {
+        all.put(role, provider.open(role));
+      }
+      return all;
+    }
+
+    /** Each handshake has a new port, because a resumed session presents no certificate. */
+    private Certificate presented(Role role, Map<Role, TlsEngines> own, Map<Role, TlsEngines> other)
+        throws SSLException {
+      boolean dials = role == Role.PEER_CONNECTION;
+      SSLEngine here = Objects.requireNonNull(own.get(role)).engine(ADDRESS, ++port);
+      SSLEngine there =
+          Objects.requireNonNull(other.get(dials ? Role.PEER_LISTENER : Role.PEER_CONNECTION))
+              .engine(ADDRESS, port);
+      EnginePair pair = dials ? new EnginePair(here, there) : new EnginePair(there, here);
+      assertThatCode(() -> assertThat(pair.exchange("hello")).isEqualTo("hello"))
+          .as("a handshake of %s with a trusted member", role)
+          .doesNotThrowAnyException();
+      return there.getSession().getPeerCertificates()[0];
     }
   }
 }

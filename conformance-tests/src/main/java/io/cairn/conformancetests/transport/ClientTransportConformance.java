@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cairn.conformancetests.report.Remark;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.PutResult;
@@ -97,14 +98,25 @@ public abstract class ClientTransportConformance extends TransportSuite {
     Remark.CAVEAT.publish(reporter, "the fixture's client tested only puts and single-key reads");
     store.onPut(_ -> CompletableFuture.failedFuture(new StoreException(new Reason.NoSpace())));
 
-    assertFails(put(connect(start(transport(), TransportOptions.DEFAULT)), "v"));
+    store.onRange(
+        _ -> CompletableFuture.failedFuture(new StoreException(new Reason.PermissionDenied())));
+    InetSocketAddress address = start(transport(), TransportOptions.DEFAULT);
+    ClientTransportFixture.Client reader = connect(address);
+
+    assertFails(put(connect(address), "v"));
+    assertFails(inBackground(() -> reader.get("k")));
+
+    for (StubStore.Asked asked : List.of(store.nextAsked(), store.nextAsked())) {
+      assertThat(asked.caller())
+          .as("the caller of %s; Caller.LOCAL bypasses access control", asked.request())
+          .isNotSameAs(Caller.LOCAL);
+    }
   }
 
   @Test
   @TestsRule(TransportRules.T2)
   final void everyAddressIsServed() throws Exception {
-    List<InetSocketAddress> bound =
-        transport().start(store, List.of(anyPort(), anyPort()), TransportOptions.DEFAULT);
+    List<InetSocketAddress> bound = bind(true, anyPort(), anyPort());
 
     assertThat(bound).hasSize(2).doesNotHaveDuplicates();
     for (InetSocketAddress address : bound) {

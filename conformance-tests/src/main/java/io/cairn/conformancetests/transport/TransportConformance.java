@@ -44,8 +44,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests each rule of the {@code io.cairn.spi.transport} contract on transports that speak etcd's
@@ -106,6 +108,29 @@ public abstract class TransportConformance extends TransportSuite {
   @TestsRule(TransportRules.T1)
   @DisplayName("T1 a transport decodes and encodes, and checks nothing")
   class Decoding {
+    @Test
+    void everyMethodCarriesItsOwnCallerAndRefusal(TestReporter reporter) throws IOException {
+      probe(reporter).requireCallersAndRefusals();
+    }
+
+    @Test
+    void everyMethodCarriesEveryFieldOfItsRequest(TestReporter reporter) throws IOException {
+      probe(reporter).requireRequests();
+    }
+
+    @Test
+    void everyMethodCarriesEveryFieldOfItsResult(TestReporter reporter) throws IOException {
+      probe(reporter).requireResults();
+    }
+
+    private MethodProbe probe(TestReporter reporter) throws IOException {
+      ManualStore manual = new ManualStore();
+      InetSocketAddress address =
+          serve(transport(), manual.service(), List.of(anyPort()), TransportOptions.DEFAULT)
+              .getFirst();
+      return new MethodProbe(manual, clientOf(address).channel(), timeout, reporter);
+    }
+
     @Test
     void everyFieldOfARequestReachesTheStore() throws Exception {
       KVGrpc.KVBlockingStub kv = served().kv();
@@ -269,10 +294,10 @@ public abstract class TransportConformance extends TransportSuite {
   @TestsRule(TransportRules.T2)
   @DisplayName("T2 start either serves all addresses or binds none")
   class Starting {
-    @Test
-    void everyAddressIsServedInTheOrderAskedFor() throws Exception {
-      List<InetSocketAddress> bound =
-          transport().start(store, List.of(anyPort(), anyPort()), TransportOptions.DEFAULT);
+    @ParameterizedTest(name = "as the server: {0}")
+    @ValueSource(booleans = {true, false})
+    void everyAddressIsServedInTheOrderAskedFor(boolean asTheServer) throws Exception {
+      List<InetSocketAddress> bound = bind(asTheServer, anyPort(), anyPort());
 
       assertThat(bound).hasSize(2).doesNotHaveDuplicates();
       for (InetSocketAddress address : bound) {

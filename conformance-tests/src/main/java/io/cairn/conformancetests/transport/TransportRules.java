@@ -24,8 +24,8 @@ final class TransportRules {
                       "a transport decodes requests and encodes results; all checks are in the"
                           + " store")
                   .withUntested(
-                      "leases, members, maintenance and authentication, which the protocol kit"
-                          + " tests on a whole server"),
+                      "TLS, and the results of streamed ranges, backups, locks and elections, which"
+                          + " the protocol kit tests on a whole server"),
               Rule.must(
                   T2,
                   "start returns when every address is bound and served; if one cannot be bound"

@@ -8,6 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cairn.conformancetests.report.RuleExplainer;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.store.StoreService;
+import io.cairn.spi.tls.ListenAddress;
+import io.cairn.spi.transport.EarlyTransport;
+import io.cairn.spi.transport.SecureTransport;
 import io.cairn.spi.transport.Transport;
 import io.cairn.spi.transport.TransportOptions;
 import java.io.IOException;
@@ -22,6 +26,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The base class for the transport suites. It contains their helper methods and the tests that need
@@ -61,7 +67,37 @@ abstract class TransportSuite {
   }
 
   final InetSocketAddress start(Transport transport, TransportOptions options) throws IOException {
-    return transport.start(store, List.of(anyPort()), options).getFirst();
+    return serve(transport, store, List.of(anyPort()), options).getFirst();
+  }
+
+  /** Starts a transport by the methods that the server uses for its type. */
+  static List<InetSocketAddress> serve(
+      Transport transport,
+      StoreService store,
+      List<InetSocketAddress> addresses,
+      TransportOptions options)
+      throws IOException {
+    List<ListenAddress> plain =
+        addresses.stream()
+            .map(address -> new ListenAddress(address, ListenAddress.Security.PLAIN))
+            .toList();
+    return switch (transport) {
+      case EarlyTransport early -> {
+        List<InetSocketAddress> bound = early.listen(plain, options);
+        early.serve(store);
+        yield bound;
+      }
+      case SecureTransport secure -> secure.startSecured(store, plain, options);
+      default -> transport.start(store, addresses, options);
+    };
+  }
+
+  /** Starts a new transport, as the server does or by {@link Transport#start}. */
+  final List<InetSocketAddress> bind(boolean asTheServer, InetSocketAddress... addresses)
+      throws IOException {
+    return asTheServer
+        ? serve(transport(), store, List.of(addresses), TransportOptions.DEFAULT)
+        : transport().start(store, List.of(addresses), TransportOptions.DEFAULT);
   }
 
   static InetSocketAddress anyPort() {
@@ -79,16 +115,15 @@ abstract class TransportSuite {
   @TestsRule(TransportRules.T2)
   @DisplayName("T2 a start that fails binds nothing")
   class FailedStart {
-    @Test
-    void ifOneCannotBeBoundNothingStaysBound() throws Exception {
+    @ParameterizedTest(name = "as the server: {0}")
+    @ValueSource(booleans = {true, false})
+    void ifOneCannotBeBoundNothingStaysBound(boolean asTheServer) throws Exception {
       try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
         InetSocketAddress free = freeAddress();
         InetSocketAddress occupied =
             new InetSocketAddress(taken.getInetAddress(), taken.getLocalPort());
-        Transport transport = transport();
 
-        assertThatThrownBy(
-                () -> transport.start(store, List.of(free, occupied), TransportOptions.DEFAULT))
+        assertThatThrownBy(() -> bind(asTheServer, free, occupied))
             .isInstanceOf(IOException.class)
             .hasMessageContaining(Integer.toString(taken.getLocalPort()));
 

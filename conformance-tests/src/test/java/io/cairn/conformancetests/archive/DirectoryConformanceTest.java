@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.environment;
+package io.cairn.conformancetests.archive;
 
-import io.cairn.conformancetests.archive.ArchiveConformance;
-import io.cairn.conformancetests.archive.ArchiveFixture;
+import io.cairn.environment.DirectoryStore;
 import io.cairn.spi.archive.ObjectStore;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.environment;
+package io.cairn.conformancetests.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cairn.conformancetests.archive.ArchiveConformance;
-import io.cairn.conformancetests.archive.ArchiveFixture;
+import io.cairn.environment.DirectoryStore;
+import io.cairn.environment.TimedStore;
 import io.cairn.spi.environment.Scale;
 import io.cairn.spi.store.Bytes;
 import java.io.IOException;

@@ -68,6 +68,12 @@ final class DecoratorKitTest extends WrongPlugins {
         .isSubsetOf("D1", "D4");
   }
 
+  @Test
+  void repeatingAFailedBarrierBreaksD4() {
+    assertThat(broken((backend, options) -> new Retrying(backend.open(options))))
+        .containsExactly("D4");
+  }
+
   @BeforeAll
   static void doNotShrink() {
     System.setProperty("cairn.shrink.seconds", "0");
@@ -157,6 +163,17 @@ final class DecoratorKitTest extends WrongPlugins {
     @Override
     public Bytes decode(Table table, Bytes key, Bytes stored) {
       return encode(table, key, stored);
+    }
+  }
+
+  private record Retrying(StorageEngine delegate) implements ForwardingEngine {
+    @Override
+    public void barrier() {
+      try {
+        delegate.barrier();
+      } catch (StorageException _) {
+        delegate.barrier();
+      }
     }
   }
 }

@@ -14,7 +14,9 @@ import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.Refusal;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -87,6 +89,20 @@ final class InterceptorKitTest extends WrongPlugins {
             broken(request -> {
               if (request.kind() == Request.Kind.PUT) {
                 check(request);
+              }
+            }))
+        .containsExactly("I2");
+  }
+
+  @Test
+  void checkingEachKeyOnceBreaksI2() {
+    assertThat(
+            broken(request -> {
+              Set<Bytes> seen = new HashSet<>();
+              for (PutRequest put : request.puts()) {
+                if (seen.add(put.key())) {
+                  check(Request.of(request.requester(), put));
+                }
               }
             }))
         .containsExactly("I2");

@@ -48,6 +48,14 @@ final class LoginKitTest {
                     seen.contains(name) || (isRight(name, password) && seen.add(name));
               }),
           new Row(
+              "joins name and password",
+              List.of("L2"),
+              () -> (name, password) -> (name + password).equals(NAME + PASSWORD)),
+          new Row(
+              "reads one line of the password",
+              List.of("L3"),
+              () -> (name, password) -> isRight(name, password.split("\n", 2)[0])),
+          new Row(
               "accepts an empty password",
               List.of("L2"),
               () -> (name, password) -> isRight(name, password.isEmpty() ? PASSWORD : password)),

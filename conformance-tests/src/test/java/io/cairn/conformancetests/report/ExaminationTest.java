@@ -6,6 +6,7 @@ import static org.junit.platform.launcher.LauncherConstants.DRY_RUN_PROPERTY_NAM
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -89,6 +90,57 @@ final class ExaminationTest {
     @Test
     @TestsRule("X1")
     void passes() {}
+  }
+
+  static final class SuiteThatStopsAtAnotherRule {
+    @Test
+    @TestsRule("R1")
+    void stops() {
+      CATALOGUE
+          .findRule("R3")
+          .ifPresent(rule -> {
+            throw new BrokenRule(rule.id(), "a leak");
+          });
+    }
+  }
+
+  static final class SuiteThatIsAborted {
+    @Test
+    @TestsRule("R1")
+    void aborts() {
+      Assumptions.abort("no tool");
+    }
+  }
+
+  static final class SuiteThatDoesNotTry {
+    @Test
+    @TestsRule("R1")
+    void returns(TestReporter reporter) {
+      Remark.NOT_TRIED.publish(reporter, "no example");
+    }
+  }
+
+  @Test
+  void ruleWithAnUnfinishedTestIsNotPassed() {
+    Map.of(
+            SuiteThatStopsAtAnotherRule.class,
+            "because R3 failed",
+            SuiteThatIsAborted.class,
+            "no tool",
+            SuiteThatDoesNotTry.class,
+            "no example",
+            SuiteThatCannotBegin.class,
+            "set-up failed")
+        .forEach((suite, reason) -> {
+          Report report = examine(true).run(SampleSuite.class, suite);
+
+          assertThat(outcomes(report)).as(reason).startsWith(Outcome.NOT_TESTED);
+          assertThat(report.results().getFirst().notes())
+              .singleElement()
+              .asString()
+              .contains(reason);
+          assertThat(report.verdict()).contains("part of R1");
+        });
   }
 
   @Test

@@ -67,6 +67,19 @@ final class RouteKitTest extends WrongPlugins {
   }
 
   @Test
+  void sharingTheCallerBetweenRequestsBreaksR3() {
+    Caller[] shared = {Caller.LOCAL};
+    assertThat(
+            broken(
+                route((_, context) -> {
+                  shared[0] = context.caller();
+                  var _ = list(context, shared[0]);
+                  return list(context, shared[0]);
+                })))
+        .containsExactly("R3");
+  }
+
+  @Test
   void deletingInAGetBreaksR3() {
     var all = new DeleteRequest(KeyRange.ALL, false);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.conformancetests.JarOfBackend;
 import io.cairn.conformancetests.StorageKit;
+import io.cairn.conformancetests.TunedBackend;
 import io.cairn.conformancetests.consensus.ConsensusKit;
 import io.cairn.conformancetests.powercut.PowerCuts;
 import io.cairn.conformancetests.report.Level;
@@ -91,6 +92,33 @@ final class RunnerTest {
     assertThat(output()).contains("mutationsApplyInOrder");
     assertThat(Files.readString(json))
         .contains("\"conformant\":false", "\"rule\":\"S3\",\"demand\":\"MUST\"");
+  }
+
+  @Test
+  void optionsReachChildProcessesAndTheReport() throws IOException {
+    Path jar =
+        JarOfBackend.write(directory.resolve("tuned.jar"), null, TunedBackend.class.getName());
+
+    int exit =
+        run(
+            "storage",
+            "--jar",
+            jar,
+            "--rule=S9",
+            "--option",
+            "tuned-page-bytes=4KiB",
+            "--option=tuned-key=hidden",
+            "--option=tuned-url=a://ann:hidden@b");
+
+    assertThat(exit).as(this::output).isZero();
+    assertThat(output())
+        .containsPattern("S9 +MUST +passed")
+        .contains("--tuned-page-bytes: 4096", "--tuned-verify: false (default)")
+        .doesNotContain("hidden");
+    refused("no option 'page'", "storage", "--jar", jar, "--option=page=1");
+    refused("NAME=VALUE", "storage", "--jar", jar, "--option=tuned-verify");
+    refused("'tuned-verify'", "storage", "--jar", jar, "--option=tuned-verify=perhaps");
+    refused("must be positive", "storage", "--jar", jar, "--option=tuned-page-bytes=0");
   }
 
   /** A fixture whose library is missing. */

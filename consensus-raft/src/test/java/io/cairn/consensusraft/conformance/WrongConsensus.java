@@ -20,6 +20,7 @@ final class WrongConsensus implements Consensus {
   private final Flaw flaw;
   private final Consensus right;
   private @Nullable StateMachine machine;
+  private CompletableFuture<Long> running = CompletableFuture.completedFuture(0L);
   private Leadership led = Leadership.NONE;
 
   private WrongConsensus(Flaw flaw, Consensus right) {
@@ -118,6 +119,12 @@ final class WrongConsensus implements Consensus {
 
   @Override
   public CompletionStage<Long> readIndex() {
+    if (flaw == Flaw.C7_JOINS_A_RUNNING_READ) {
+      if (running.isDone()) {
+        running = right.readIndex().toCompletableFuture();
+      }
+      return running;
+    }
     if (flaw == Flaw.C7_READS_ONLY_ONE_PAGE_AHEAD) {
       long page = status().appliedIndex() + 1000;
       return right.readIndex().thenApply(index -> Math.min(index, page));

@@ -4,7 +4,6 @@ package com.example.countroute;
 import io.cairn.conformancetests.plugin.FixedSettings;
 import io.cairn.conformancetests.route.RouteConformance;
 import io.cairn.conformancetests.route.RouteFixture;
-import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.route.RouteRequest;
 import io.cairn.spi.store.Bytes;
 import java.util.List;
@@ -17,7 +16,7 @@ final class CountRouteTest extends RouteConformance {
     var example = new RouteRequest("", Map.of("prefix", List.of("/jobs/")), Map.of(), Bytes.EMPTY);
     return () ->
         new RouteFixture.Subject(
-            plugin.create(PluginContext.of(FixedSettings.of(plugin, Map.of()))).orElseThrow(),
+            plugin.create(FixedSettings.context(plugin, Map.of())).orElseThrow(),
             Map.of("GET /keys", example));
   }
 }

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.conformancetests.login.LoginConformance;
 import io.cairn.conformancetests.login.LoginFixture;
+import io.cairn.conformancetests.plugin.FixedSettings;
 import io.cairn.spi.auth.PasswordCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +26,11 @@ final class HtpasswdLoginTest extends LoginConformance {
     String lines =
         "\ufeffann:HASH:shop, billing\r\n\r\n#bob:HASH\r\nold:$apr1$a$b\r\nguest:HASH\r\n";
     Path file = Files.writeString(directory.resolve("htpasswd"), lines.replace("HASH", HASH));
-    check = HtpasswdLogin.checkOf(file);
+    var plugin = new HtpasswdLogin();
+    check =
+        plugin
+            .create(FixedSettings.context(plugin, Map.of("htpasswd-file", file.toString())))
+            .orElseThrow();
   }
 
   @Override

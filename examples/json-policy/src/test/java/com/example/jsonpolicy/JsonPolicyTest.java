@@ -5,7 +5,6 @@ import io.cairn.conformancetests.interceptor.InterceptorConformance;
 import io.cairn.conformancetests.interceptor.InterceptorFixture;
 import io.cairn.conformancetests.plugin.FixedSettings;
 import io.cairn.spi.auth.Requester;
-import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.PutRequest;
 import java.util.List;
@@ -17,7 +16,7 @@ final class JsonPolicyTest extends InterceptorConformance {
     var plugin = new JsonPolicy();
     return () ->
         new InterceptorFixture.Subject(
-            plugin.create(PluginContext.of(FixedSettings.of(plugin, Map.of()))).orElseThrow(),
+            plugin.create(FixedSettings.context(plugin, Map.of())).orElseThrow(),
             Requester.of("ann"),
             put("{\"size\": 3}"),
             List.of(put("size=3"), put(""), put("{size: 3}"), put("{} {}")));

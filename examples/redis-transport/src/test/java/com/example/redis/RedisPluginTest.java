@@ -3,17 +3,16 @@ package com.example.redis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cairn.conformancetests.plugin.FixedSettings;
 import io.cairn.conformancetests.transport.ClientTransportConformance;
 import io.cairn.conformancetests.transport.ClientTransportFixture;
-import io.cairn.spi.environment.EventLog;
-import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.transport.Transport;
-import io.cairn.spi.transport.sockets.SocketTransport;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.Map;
 import java.util.Optional;
 
 final class RedisPluginTest extends ClientTransportConformance {
@@ -22,9 +21,8 @@ final class RedisPluginTest extends ClientTransportConformance {
     return new ClientTransportFixture() {
       @Override
       public Transport transport() {
-        ClientMemory memory = new ClientMemory(64 << 20, System::nanoTime, new NoLog());
-        return new SocketTransport(
-            new RedisPlugin().descriptor(), memory, new NoLog(), RedisPlugin::serve);
+        var plugin = new RedisPlugin();
+        return plugin.create(FixedSettings.context(plugin, Map.of()));
       }
 
       @Override
@@ -70,15 +68,5 @@ final class RedisPluginTest extends ClientTransportConformance {
     public void close() throws IOException {
       socket.close();
     }
-  }
-
-  private record NoLog() implements EventLog {
-    @Override
-    public boolean writes(Level level) {
-      return false;
-    }
-
-    @Override
-    public void log(Level level, String message, Field... fields) {}
   }
 }

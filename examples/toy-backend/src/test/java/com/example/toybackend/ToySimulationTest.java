@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package com.example.toybackend;
 
+import io.cairn.conformancetests.plugin.FixedSettings;
 import io.cairn.simulator.parts.Parts;
 import io.cairn.simulator.suite.SimulationConformance;
+import java.util.Map;
 
 final class ToySimulationTest extends SimulationConformance {
   @Override
   protected Parts parts() {
-    return Parts.ofCairn().withStorage(new ToyBackend());
+    var plugin = new ToyBackend();
+    return Parts.ofCairn().withStorage(plugin.configure(FixedSettings.context(plugin, Map.of())));
   }
 
   /** This backend rewrites its whole file at each barrier, so its runs are slow. */

@@ -9,6 +9,7 @@ import io.cairn.distribution.plugins.PluginException;
 import io.cairn.distribution.plugins.Plugins;
 import io.cairn.distribution.process.SystemdNotifier;
 import io.cairn.environment.GoDuration;
+import io.cairn.environment.OptionValues;
 import io.cairn.environment.TypedText;
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.Settings;
@@ -374,10 +375,7 @@ public final class Configuration implements Settings {
     if (option == null) {
       throw new IllegalArgumentException("there is no option '" + name + "'");
     }
-    String value = given.getOrDefault(name, option.defaultValue());
-    // An empty URL list keeps the default, as in etcd. Scripts pass empty lists when a shell
-    // variable is unset.
-    return value.isEmpty() && option.type() == Option.Type.URLS ? option.defaultValue() : value;
+    return OptionValues.orDefault(option, given.get(name));
   }
 
   @Override

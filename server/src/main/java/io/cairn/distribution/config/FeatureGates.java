@@ -4,6 +4,7 @@ package io.cairn.distribution.config;
 import io.cairn.distribution.option.Flag;
 import io.cairn.distribution.option.OptionSection;
 import io.cairn.distribution.option.Setting;
+import io.cairn.environment.OptionValues;
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.Settings;
 import java.util.HashMap;
@@ -102,7 +103,7 @@ public final class FeatureGates {
         throw ConfigException.invalid(
             "the feature gate " + name + " has no value; append =true or =false");
       }
-      Boolean value = FlagParser.truth(gate.substring(equals + 1).strip());
+      Boolean value = OptionValues.truth(gate.substring(equals + 1).strip());
       if (value == null) {
         throw ConfigException.invalid(
             "invalid feature gate " + gate + ": the value must be true or false");

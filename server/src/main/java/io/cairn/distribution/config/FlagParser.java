@@ -1,18 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.config;
 
-import io.cairn.distribution.option.Units;
-import io.cairn.environment.GoDuration;
+import io.cairn.environment.OptionValues;
 import io.cairn.environment.TypedText;
 import io.cairn.spi.plugin.Option;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,10 +15,6 @@ import org.jspecify.annotations.Nullable;
  * repeated, the last value wins, except that feature gates accumulate.
  */
 final class FlagParser {
-  private static final Set<String> TRUE = Set.of("1", "t", "T", "true", "TRUE", "True");
-  private static final Set<String> FALSE = Set.of("0", "f", "F", "false", "FALSE", "False");
-  private static final Pattern NUMBER =
-      Pattern.compile("(?<sign>[+-]?)(?<prefix>(?:0[xXbBoO])?)(?<digits>(?:_?[0-9a-fA-F])+)");
 
   /**
    * The values that etcd accepts for these options on the command line. etcd is less strict in the
@@ -109,49 +99,23 @@ final class FlagParser {
     if (value.indexOf('\0') >= 0) {
       throw ConfigException.syntax("the value for " + where + " has a zero byte");
     }
-    switch (option.type()) {
-      case BOOL -> {
-        Boolean truth = truth(value);
-        if (truth == null) {
-          throw ConfigException.syntax(
-              "invalid boolean value \""
-                  + Secrets.shown(option, value)
-                  + "\" for "
-                  + where
-                  + ": parse error");
-        }
-        return truth.toString();
-      }
-      case UNSIGNED, SIGNED -> {
-        return Long.toString(
-            number(value.strip(), option.type() == Option.Type.SIGNED)
-                .or(() -> Units.convert(option.name(), value))
-                .orElseThrow(() -> unparsable(option, value, where)));
-      }
-      case DURATION -> {
-        try {
-          GoDuration.parse(value);
-        } catch (IllegalArgumentException e) {
-          throw unparsable(option, value, where);
-        }
-      }
-      case URLS, WORDS, TEXT -> {
-        List<String> choices = CHOICES.get(option.name());
-        if (choices != null && !choices.contains(value)) {
-          throw ConfigException.syntax(
-              "invalid value \"%s\" for %s: must be one of %s"
-                  .formatted(Secrets.shown(option, value), where, String.join(", ", choices)));
-        }
-        // Values without a fixed set of choices are checked where they are used, because each
-        // option has its own rules.
-      }
+    List<String> choices = CHOICES.get(option.name());
+    if (choices != null && !choices.contains(value)) {
+      throw ConfigException.syntax(
+          "invalid value \"%s\" for %s: must be one of %s"
+              .formatted(Secrets.shown(option, value), where, String.join(", ", choices)));
     }
-    return value;
+    return OptionValues.normalize(option, value)
+        .orElseThrow(() -> unparsable(option, value, where));
   }
 
   private static ConfigException unparsable(Option option, String value, String where) {
     return ConfigException.syntax(
-        "invalid value \"" + Secrets.shown(option, value) + "\" for " + where + ": parse error");
+        "invalid %svalue \"%s\" for %s: parse error"
+            .formatted(
+                option.type() == Option.Type.BOOL ? "boolean " : "",
+                Secrets.shown(option, value),
+                where));
   }
 
   /** An argument after a flag may be the rest of a password that lacks its quotes. */
@@ -162,7 +126,8 @@ final class FlagParser {
           "Cairn does not include the command '%s'; run that of etcd in front of Cairn"
               .formatted(argument));
     }
-    boolean isShown = truth(argument) != null || (index == 0 && TypedText.isPlain(argument));
+    boolean isShown =
+        OptionValues.truth(argument) != null || (index == 0 && TypedText.isPlain(argument));
     return ConfigException.invalid(
         (isShown ? "\"" + argument + "\"" : "argument " + (index + 1)) + " is not a valid flag");
   }
@@ -193,34 +158,5 @@ final class FlagParser {
       }
     }
     return value;
-  }
-
-  /** Parses a boolean as Go does; null if the value is invalid. */
-  static @Nullable Boolean truth(String value) {
-    return TRUE.contains(value) ? Boolean.TRUE : FALSE.contains(value) ? Boolean.FALSE : null;
-  }
-
-  /**
-   * Parses a number. As in Go, forms such as {@code 0x10}, {@code 010} and {@code 1_000} are
-   * accepted.
-   */
-  private static Optional<Long> number(String value, boolean signed) {
-    Matcher parts = NUMBER.matcher(value);
-    if (parts.matches() && (signed || parts.group("sign").isEmpty())) {
-      String digits = parts.group("digits").replace("_", "");
-      int radix =
-          switch (parts.group("prefix").toLowerCase(Locale.ROOT)) {
-            case "0x" -> 16;
-            case "0b" -> 2;
-            case "0o" -> 8;
-            default -> digits.startsWith("0") ? 8 : 10;
-          };
-      try {
-        return Optional.of(Long.parseLong(parts.group("sign") + digits, radix));
-      } catch (NumberFormatException e) {
-        // The number is too large, or has a digit that its radix lacks.
-      }
-    }
-    return Optional.empty();
   }
 }

@@ -3,6 +3,7 @@ package io.cairn.distribution.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cairn.environment.OptionValues;
 import io.cairn.environment.TypedText;
 import io.cairn.spi.auth.LoginAuthenticator;
 import io.cairn.spi.secret.SecretFile;
@@ -245,7 +246,7 @@ final class UsersFile {
 
   private boolean isTrue(Node node) {
     String word = text(node).toLowerCase(Locale.ROOT);
-    Boolean truth = FlagParser.truth(ConfigFile.SWITCHES.getOrDefault(word, word));
+    Boolean truth = OptionValues.truth(ConfigFile.SWITCHES.getOrDefault(word, word));
     if (truth == null) {
       throw error(node, "expected true or false");
     }

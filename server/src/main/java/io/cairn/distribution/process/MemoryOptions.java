@@ -3,7 +3,7 @@ package io.cairn.distribution.process;
 
 import io.cairn.distribution.option.Flag;
 import io.cairn.distribution.option.OptionSection;
-import io.cairn.distribution.option.Units;
+import io.cairn.environment.Units;
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.Settings;
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.distribution.option;
+package io.cairn.environment;
 
-import io.cairn.environment.GoDuration;
 import java.math.BigDecimal;
 import java.util.Locale;
 import java.util.Map;
@@ -71,7 +70,7 @@ public final class Units {
     return amount.filter(value -> value >= 0 && value % unit == 0).map(value -> value / unit);
   }
 
-  private static Optional<Long> nanos(String text) {
+  static Optional<Long> nanos(String text) {
     try {
       return Optional.of(GoDuration.parse(text));
     } catch (IllegalArgumentException _) {

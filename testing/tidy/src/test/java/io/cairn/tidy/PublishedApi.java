@@ -29,8 +29,9 @@ final class PublishedApi {
           "io.cairn.simulator.suite",
           "io.cairn.spi");
 
-  /** The one subpackage that its module does not export. */
-  private static final String INTERNAL = "io.cairn.client.remote.";
+  /** The subpackages that are not published. */
+  private static final List<String> INTERNAL =
+      List.of("io.cairn.client.remote.", "io.cairn.conformancetests.internal.");
 
   /** Single classes, with their nested classes. */
   private static final List<String> CLASSES =
@@ -52,8 +53,12 @@ final class PublishedApi {
           "io.cairn.distribution.config.ConfigException",
           "io.cairn.distribution.config.ServerConfig",
           "io.cairn.distribution.plugins.DropIns",
+          "io.cairn.networkgrpc.GrpcNetworkPlugin",
           "io.cairn.networkgrpc.PeerPages",
           "io.cairn.simulator.parts.Parts",
+          "io.cairn.tls.CertificateAuthority",
+          "io.cairn.tls.KeyMaterial",
+          "io.cairn.tls.PemTlsPlugin",
           "io.cairn.tls.TlsOptions");
 
   /**
@@ -149,7 +154,7 @@ final class PublishedApi {
       throw new IllegalArgumentException("the published package " + packageName + " is missing");
     }
     return names.stream()
-        .filter(name -> !name.startsWith(INTERNAL))
+        .filter(name -> INTERNAL.stream().noneMatch(name::startsWith))
         .filter(name -> !name.contains("$") && !GENERATED.matcher(name).matches())
         .<Class<?>>map(PublishedApi::load)
         .filter(type -> Modifier.isPublic(type.getModifiers()));

@@ -51,10 +51,13 @@ final class PublishedApiTest {
   }
 
   @Test
-  void classesThatTheManualAndTheExamplesUseArePublished() {
+  void classesThatTheManualTheExamplesAndNewProjectsUseArePublished() {
     Stream<MatchResult> manual = matches(JAVA_BLOCK, tree.filesEndingIn(".md"));
     Stream<MatchResult> examples =
-        matches(IMPORT, new SourceTree(tree.root().resolve("examples")).filesEndingIn(".java"));
+        Stream.of("examples", "cli/src/main/resources/io/cairn/cli/templates")
+            .flatMap(projects ->
+                matches(
+                    IMPORT, new SourceTree(tree.root().resolve(projects)).filesEndingIn(".java")));
     Set<String> used =
         Stream.concat(manual, examples)
             .flatMap(code -> CLASS_NAME.matcher(code.group()).results().map(MatchResult::group))

@@ -12,10 +12,5 @@
       <artifactId>cairn-conformance-tests</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>io.cairn</groupId>
-      <artifactId>cairn-server</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 </project>

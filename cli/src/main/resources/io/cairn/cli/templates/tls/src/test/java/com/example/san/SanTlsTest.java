@@ -3,14 +3,9 @@ package com.example.san;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.conformancetests.plugin.FixedSettings;
 import io.cairn.conformancetests.tls.TlsConformance;
 import io.cairn.conformancetests.tls.TlsFixture;
-import io.cairn.distribution.config.Configuration;
-import io.cairn.environment.JsonEventLog;
-import io.cairn.environment.SystemTime;
-import io.cairn.environment.ThreadLanes;
-import io.cairn.spi.environment.EventLog;
-import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.tls.TlsIdentity;
 import io.cairn.spi.tls.TlsProvider;
 import io.cairn.tls.CertificateAuthority;
@@ -20,10 +15,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,15 +26,6 @@ final class SanTlsTest extends TlsConformance implements TlsFixture {
   private static final CertificateAuthority FOREIGN = CertificateAuthority.create("foreign", 30);
 
   @TempDir Path scratch;
-  private final ThreadLanes lanes =
-      new ThreadLanes((what, cause) -> {
-        throw new AssertionError(what, cause);
-      });
-
-  @AfterEach
-  void stopLanes() {
-    lanes.close();
-  }
 
   @Test
   void alternativeNameStandsInForAMissingCommonName() {
@@ -81,24 +66,17 @@ final class SanTlsTest extends TlsConformance implements TlsFixture {
       var trusted = List.of(OWN.material().certificate(), issuer.material().certificate());
       new KeyMaterial(OWN.material().key(), trusted)
           .write(files.resolve("ca"), files.resolve("ca-key"));
-      List<String> flags = new ArrayList<>();
-      for (String prefix : List.of("--", "--peer-")) {
-        flags.add(prefix + "cert-file=" + files.resolve(certificateFile));
-        flags.add(prefix + "key-file=" + files.resolve("key"));
-        flags.add(prefix + "trusted-ca-file=" + files.resolve("ca"));
-        flags.add(prefix + "client-cert-auth");
+      Map<String, String> options = new HashMap<>();
+      for (String prefix : List.of("", "peer-")) {
+        options.put(prefix + "cert-file", files.resolve(certificateFile).toString());
+        options.put(prefix + "key-file", files.resolve("key").toString());
+        options.put(prefix + "trusted-ca-file", files.resolve("ca").toString());
+        options.put(prefix + "client-cert-auth", "true");
       }
-      return new SanTls().create(context(flags.toArray(String[]::new)));
+      var plugin = new SanTls();
+      return plugin.create(FixedSettings.context(plugin, options));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  private PluginContext context(String... flags) {
-    return PluginContext.of(
-        Configuration.read(List.of(flags), Map.of()),
-        lanes,
-        new SystemTime(),
-        new JsonEventLog(List.of(System.err), EventLog.Level.ERROR, JsonEventLog.Form.CONSOLE));
   }
 }

@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests.consensus;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.conformancetests.report.BrokenRule;
+import io.cairn.conformancetests.report.TestsRule;
+import io.cairn.spi.consensus.ConfigurationChange;
+import io.cairn.spi.consensus.ConfigurationChange.Kind;
+import io.cairn.spi.consensus.DropReason;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Tests the rules on a leader and on a follower, for each kind of call, and while calls overlap.
+ */
+abstract class RoleRules extends SoleMemberRules {
+  /** The member on which a test acts. */
+  enum Role {
+    LEADER,
+    FOLLOWER;
+
+    Member in(Cluster cluster) {
+      cluster.tells(cluster.leader());
+      return this == LEADER ? cluster.leader() : cluster.follower();
+    }
+  }
+
+  /** Reports the first violation under the rule that it names. */
+  static void requireNone(List<String> violations, String load) {
+    if (!violations.isEmpty()) {
+      String rule = violations.getFirst().split(":", 2)[0];
+      throw new BrokenRule(
+          rule.matches("C\\d+") ? rule : ConsensusRules.ALL,
+          "while %s:\n%s"
+              .formatted(load, violations.stream().limit(5).collect(Collectors.joining("\n"))));
+    }
+  }
+
+  @Nested
+  @DisplayName("The rules hold for each role, and in a busy cluster")
+  class Roles {
+    @ParameterizedTest
+    @EnumSource
+    @TestsRule(ConsensusRules.C7)
+    void readsOverlapWritesAndEachOther(RandomFaults.Event event) {
+      requireNone(
+          new RandomFaults(clusterOf(3)).runBusy(event),
+          "all members read and propose each millisecond (event: " + event + ")");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @TestsRule(ConsensusRules.C6)
+    void proposalsOfAnIsolatedMemberAreBoundedUntilTheyEnd(Role role) {
+      for (int length : List.of(1, Cluster.WAITING_BYTES_MAX / 64)) {
+        Cluster cluster = clusterOf(3);
+        Member member = role.in(cluster);
+        int bound = Math.min(Cluster.WAITING_MAX, Cluster.WAITING_BYTES_MAX / length);
+        cluster.network().isolate(member.id());
+
+        List<Command> commands =
+            Stream.generate(() -> member.propose(length)).limit(2L * bound).toList();
+        cluster.world().passMillis(10);
+
+        assertThat(commands.stream().filter(command -> !command.hasResponse()).count())
+            .as("the pending proposals, of %d with %d bytes", 2 * bound, length)
+            .isLessThanOrEqualTo(bound);
+        cluster.world().passMillis(2L * Cluster.REQUEST_MILLIS);
+        cluster.network().heal();
+        cluster.world().passMillis(Cluster.REQUEST_MILLIS);
+        Command later = member.propose(length);
+        cluster.world().runUntil(later::hasResponse, Cluster.WAIT_MILLIS_MAX);
+        assertThat(later.drops())
+            .as("the outcome of a proposal after all others have ended")
+            .doesNotContain(DropReason.OVERLOADED);
+      }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @TestsRule(ConsensusRules.C8)
+    void everyKindOfChangeTakesEffectOnlyIfItIsAccepted(Role role) {
+      for (Kind kind : Kind.values()) {
+        for (boolean accepts : List.of(true, false)) {
+          Cluster cluster = clusterOf(3);
+          Member member = role.in(cluster);
+          if (kind != Kind.ADD_LEARNER && kind != Kind.ADD_VOTER) {
+            change(cluster, member, Kind.ADD_LEARNER);
+          }
+          if (!accepts) {
+            cluster.members().forEach(each -> each.machine().refuseChanges());
+          }
+
+          change(cluster, member, kind);
+
+          assertThat(cluster.members())
+              .extracting(Cluster::configurationOf)
+              .as("the configurations after %s is %s", kind, accepts ? "accepted" : "refused")
+              .containsOnly(member.machine().point().configuration());
+        }
+      }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @TestsRule(ConsensusRules.C11)
+    void oneFailedSyncStopsTheMember(Role role) {
+      requireOwnLog();
+      Cluster cluster = clusterOf(3);
+      Member member = role.in(cluster);
+      cluster.world().passMillis(500);
+      member.disk().failNextSync();
+
+      member.propose();
+      cluster.world().passMillis(1_000);
+
+      assertThat(member.isRunning()).as("whether the member runs after a failed sync").isFalse();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @TestsRule(ConsensusRules.C12)
+    void stopEndsEveryKindOfCall(Role role) throws InterruptedException {
+      Cluster cluster = clusterOf(3);
+      Member member = role.in(cluster);
+      cluster.network().isolate(member.id());
+      List<Command> commands =
+          new ArrayList<>(List.of(member.propose(), member.change(Kind.ADD_LEARNER, 8)));
+      CompletableFuture<Long> read = member.read();
+      cluster.world().passMillis(2);
+
+      member.stop();
+
+      assertThat(commands)
+          .as("the proposals that were pending at the stop")
+          .allMatch(Command::hasResponse);
+      commands.addAll(List.of(member.propose(), member.change(Kind.ADD_LEARNER, 9)));
+      cluster.network().heal();
+      cluster.world().passMillis(2L * Cluster.REQUEST_MILLIS);
+      assertThat(commands)
+          .as("proposals before and after the stop get one response")
+          .allMatch(command -> command.responses() == 1);
+      assertThat(read).as("a read that was pending at the stop").isDone();
+      requireNone(cluster.ledger().breaches(), "a member stops");
+      requireNone(
+          cluster.ledger().appliedThoughDropped().stream()
+              .map(command -> "C4: applied: " + command)
+              .toList(),
+          "a member stops");
+    }
+
+    /** An engine may refuse a voter that it cannot reach. */
+    private static void change(Cluster cluster, Member member, Kind kind) {
+      cluster.world().passMillis(3L * Cluster.HEARTBEAT_MILLIS);
+      Command change = member.change(kind, 9);
+      assertThat(cluster.converges()).as(CONVERGENCE).isTrue();
+      cluster.world().passMillis(Cluster.HEARTBEAT_MILLIS);
+      if (change.isApplied() || (kind != Kind.ADD_VOTER && kind != Kind.PROMOTE)) {
+        assertThat(cluster.ledger().changes())
+            .as("the applied changes after %s", change)
+            .endsWith(new ConfigurationChange(kind, 9, change.payload()));
+      }
+    }
+  }
+}
