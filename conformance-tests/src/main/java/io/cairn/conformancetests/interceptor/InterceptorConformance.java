@@ -318,7 +318,13 @@ public abstract class InterceptorConformance {
   }
 
   private void assertRefused(Operation operation) throws InterruptedException {
-    assertThat(allows(operation)).as("whether %s is allowed", operation).isFalse();
+    boolean isAllowed;
+    try {
+      isAllowed = allows(operation);
+    } catch (AssertionError e) {
+      throw new BrokenRule(InterceptorRules.I1, String.valueOf(e.getMessage()), e);
+    }
+    assertThat(isAllowed).as("whether %s is allowed", operation).isFalse();
   }
 
   private boolean allows(Operation operation) throws InterruptedException {

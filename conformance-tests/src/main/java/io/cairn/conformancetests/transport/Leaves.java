@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.transport;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
@@ -48,21 +49,34 @@ record Leaves(Map<String, String> values) {
       String value = changedIn.values.getOrDefault(path, "");
       Matcher unique = UNIQUE.matcher(value);
       String sought = unique.find() ? unique.group() : "";
-      List<String> places =
-          effects.stream()
-              .filter(effect -> changedOut.values.getOrDefault(effect, "").contains(sought))
-              .toList();
-      if (places.stream().allMatch(place -> changedOut.isMisplaced(place, path))) {
+      // A flag or an enum value can be recognized only by a change, which must not be inverted.
+      if (in.values.isEmpty() && sought.isEmpty()) {
+        continue;
+      }
+      Iterable<String> places =
+          Iterables.filter(
+              effects, effect -> changedOut.values.getOrDefault(effect, "").contains(sought));
+      if (Iterables.all(
+          places,
+          place ->
+              changedOut.isMisplaced(place, path)
+                  || isInverse(value, changedOut.values.get(place)))) {
         throw new AssertionError(
             "%s: the field %s is '%s', which arrives %s\nthe input is %s"
                 .formatted(
                     what,
                     path,
                     value,
-                    places.isEmpty() ? "nowhere" : "as " + places,
+                    Iterables.isEmpty(places) ? "nowhere" : "as " + places,
                     changedIn.values));
       }
     }
+  }
+
+  private static boolean isInverse(String flag, @Nullable String other) {
+    return flag.equals("true")
+        ? "false".equals(other)
+        : flag.equals("false") && "true".equals(other);
   }
 
   private Set<String> differences(Leaves other) {

@@ -13,6 +13,7 @@ import io.cairn.apiprotos.etcdserverpb.MaintenanceGrpc;
 import io.cairn.apiprotos.etcdserverpb.WatchGrpc;
 import io.cairn.apiprotos.v3electionpb.ElectionGrpc;
 import io.cairn.apiprotos.v3lockpb.LockGrpc;
+import io.cairn.conformancetests.report.Level;
 import io.cairn.conformancetests.report.Remark;
 import io.cairn.spi.store.BackupStream;
 import io.cairn.spi.store.Caller;
@@ -28,21 +29,27 @@ import java.io.InputStream;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.TestReporter;
 
 /** Tries every method of etcd's API on a transport in front of a {@link ManualStore}. */
 final class MethodProbe {
-  /** A caller has no token, a token and a demand for a leader, or only a token. */
-  private static final int CALLERS = 3;
+  /** What a client sends with its call. */
+  private enum Sends {
+    NOTHING,
+    TOKEN,
+    TOKEN_AND_DEMAND_FOR_LEADER
+  }
 
   /** One call, as the store and the client see it. The client waits for one message. */
   private record Exchange(
@@ -70,11 +77,7 @@ final class MethodProbe {
         Stream.concat(
             services(),
             Stream.of(LockGrpc.getServiceDescriptor(), ElectionGrpc.getServiceDescriptor())),
-        method -> {
-          for (int i = 0; i < CALLERS; i++) {
-            inFlight.add(begin(method, example(method)));
-          }
-        });
+        method -> inFlight.add(begin(method, example(method), Sends.TOKEN_AND_DEMAND_FOR_LEADER)));
     for (Exchange exchange : inFlight.reversed()) {
       assertThat(exchange.response)
           .as("the response to %s before the store has given one", exchange.call.method())
@@ -84,22 +87,25 @@ final class MethodProbe {
   }
 
   void requireRequests() {
-    Set<String> reached = new HashSet<>();
+    Map<String, String> origins = new HashMap<>();
     forEachMethod(
         services(),
         method -> {
           for (boolean isFull : List.of(true, false)) {
             for (Samples.Family family : new Samples(isFull).requests(prototype(method))) {
-              if (isFull) {
-                String target = refuse(begin(method, family.base())).method();
-                assertThat(reached.add(target))
-                    .as("whether only %s reaches %s", method.getFullMethodName(), target)
-                    .isTrue();
-              }
+              boolean varies = isFull || Level.ofThisRun() == Level.FULL;
+              String name = method.getFullMethodName();
               requireCarried(
-                  "a request to " + method.getFullMethodName(),
-                  family,
-                  request -> refuse(begin(method, request)).arguments());
+                  "a request to " + name,
+                  varies ? family : new Samples.Family(family.base(), List.of()),
+                  request -> {
+                    ManualStore.Call call =
+                        refuse(begin(method, request, isFull ? Sends.TOKEN : Sends.NOTHING));
+                    assertThat(origins.computeIfAbsent(call.method(), _ -> name))
+                        .as("the one method that leads to %s", call.method())
+                        .isEqualTo(name);
+                    return call.arguments();
+                  });
             }
           }
         });
@@ -110,8 +116,10 @@ final class MethodProbe {
         services(),
         method -> {
           Object request = example(method);
-          Type type = refuse(begin(method, request)).resultType();
+          Exchange first = begin(method, request, Sends.NOTHING);
+          Type type = first.call.resultType();
           if (List.<Type>of(Void.class, RangeStream.class, BackupStream.class).contains(type)) {
+            refuse(first);
             return;
           }
           for (Samples.Family family : new Samples(true).results(type)) {
@@ -119,7 +127,8 @@ final class MethodProbe {
                 "a result of " + method.getFullMethodName(),
                 family,
                 result -> {
-                  Exchange exchange = begin(method, request);
+                  Exchange exchange =
+                      first.response.isDone() ? begin(method, request, Sends.NOTHING) : first;
                   exchange.call.response().complete(result);
                   assertThat(exchange.response)
                       .as("the response with %s", result)
@@ -179,10 +188,10 @@ final class MethodProbe {
     }
   }
 
-  /** Consecutive calls have different credentials, or none, and the store must see just those. */
-  private Exchange begin(MethodDescriptor<Message, Message> method, Object request) {
-    String token = ++calls % CALLERS == 0 ? null : "Token." + calls;
-    boolean requiresLeader = calls % CALLERS == 1;
+  /** Each call has its own token, so that one which a transport remembers shows in the next. */
+  private Exchange begin(MethodDescriptor<Message, Message> method, Object request, Sends sends) {
+    String token = sends == Sends.NOTHING ? null : "Token." + ++calls;
+    boolean requiresLeader = sends == Sends.TOKEN_AND_DEMAND_FOR_LEADER;
     Metadata headers = new Metadata();
     if (token != null) {
       headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
@@ -219,10 +228,11 @@ final class MethodProbe {
     assertThat(caller)
         .as("the caller of %s; Caller.LOCAL bypasses access control", method.getFullMethodName())
         .isNotSameAs(Caller.LOCAL);
-    assertThat(caller)
+    assertThat(
+            Arrays.<@Nullable Object>asList(
+                caller.token(), caller.certificateName(), caller.requireLeader()))
         .as("the token, certificate name and demand for a leader in %s", method.getFullMethodName())
-        .extracting(Caller::token, Caller::certificateName, Caller::requireLeader)
-        .containsExactly(token, null, requiresLeader);
+        .isEqualTo(Arrays.<@Nullable Object>asList(token, null, requiresLeader));
     return new Exchange(call, client, response);
   }
 

@@ -67,7 +67,16 @@ final class Samples {
     List<Family> families = new ArrayList<>();
     for (List<FieldDescriptor> fields : cases) {
       List<Family> parts =
-          fields.stream().flatMap(field -> field(prototype, field, txns).stream()).toList();
+          fields.stream()
+              .flatMap(field ->
+                  field(prototype, field, txns)
+                      // The fields outside the oneof are varied with its first case only.
+                      .map(part ->
+                          families.isEmpty() || !plain.contains(field)
+                              ? part
+                              : new Family(part.base(), List.of()))
+                      .stream())
+              .toList();
       if (parts.size() == fields.size()) {
         families.add(
             combine(

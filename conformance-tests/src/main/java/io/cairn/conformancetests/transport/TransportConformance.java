@@ -297,9 +297,10 @@ public abstract class TransportConformance extends TransportSuite {
     @ParameterizedTest(name = "as the server: {0}")
     @ValueSource(booleans = {true, false})
     void everyAddressIsServedInTheOrderAskedFor(boolean asTheServer) throws Exception {
-      List<InetSocketAddress> bound = bind(asTheServer, anyPort(), anyPort());
+      InetSocketAddress fixed = freeAddress();
+      List<InetSocketAddress> bound = bind(asTheServer, fixed, anyPort());
 
-      assertThat(bound).hasSize(2).doesNotHaveDuplicates();
+      assertThat(bound).hasSize(2).doesNotHaveDuplicates().startsWith(fixed);
       for (InetSocketAddress address : bound) {
         assertThat(address.getPort()).isPositive();
         assertThat(clientOf(address).kv().put(put("k")).getHeader().getRevision()).isEqualTo(9);
@@ -347,6 +348,9 @@ public abstract class TransportConformance extends TransportSuite {
       assertThat(watching.awaitEnd(timeout)).as("the client's stream ends").isTrue();
       assertThat(stream.closed()).succeedsWithin(timeout);
       assertThat(late.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+      assertThat(refusal(client.put(put("k"))).getCode())
+          .as("a new call of a client that was connected before the drain")
+          .isEqualTo(Status.Code.UNAVAILABLE);
       assertThat(store.isUndisturbed()).isTrue();
     }
 

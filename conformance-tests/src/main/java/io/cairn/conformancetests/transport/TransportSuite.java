@@ -100,6 +100,12 @@ abstract class TransportSuite {
         : transport().start(store, List.of(addresses), TransportOptions.DEFAULT);
   }
 
+  static InetSocketAddress freeAddress() throws IOException {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return new InetSocketAddress(socket.getInetAddress(), socket.getLocalPort());
+    }
+  }
+
   static InetSocketAddress anyPort() {
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
   }
@@ -130,12 +136,6 @@ abstract class TransportSuite {
         assertFree(free);
       }
     }
-
-    private static InetSocketAddress freeAddress() throws IOException {
-      try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-        return new InetSocketAddress(socket.getInetAddress(), socket.getLocalPort());
-      }
-    }
   }
 
   @Nested
@@ -146,7 +146,8 @@ abstract class TransportSuite {
     void stopIsHarmlessWhereThereIsNothingToStop() throws Exception {
       Transport never = transport();
       Transport twice = transport();
-      InetSocketAddress address = start(twice, TransportOptions.DEFAULT);
+      List<InetSocketAddress> bound =
+          serve(twice, store, List.of(anyPort(), anyPort()), TransportOptions.DEFAULT);
 
       assertThatCode(
               () -> {
@@ -156,7 +157,7 @@ abstract class TransportSuite {
                 twice.stop();
               })
           .doesNotThrowAnyException();
-      assertFree(address);
+      bound.forEach(TransportSuite::assertFree);
     }
   }
 

@@ -30,6 +30,8 @@ import java.util.concurrent.TimeUnit;
 
 /** A transport for the lines {@code put KEY VALUE} and {@code get KEY}. */
 final class LineTransport implements Transport {
+  private static final Caller ANONYMOUS = new Caller(null, null, false, false, Caller.Call.ENDLESS);
+
   private static final int CALLS_MAX = 1000;
 
   private final boolean hidesRefusals;
@@ -110,7 +112,7 @@ final class LineTransport implements Transport {
         var _ =
             store
                 .kv()
-                .put(Caller.LOCAL, PutRequest.of(Bytes.utf8(words[1]), Bytes.utf8(words[2])))
+                .put(ANONYMOUS, PutRequest.of(Bytes.utf8(words[1]), Bytes.utf8(words[2])))
                 .toCompletableFuture()
                 .join();
         return "+";
@@ -119,7 +121,7 @@ final class LineTransport implements Transport {
         List<Bytes> found =
             store
                 .kv()
-                .range(Caller.LOCAL, RangeRequest.of(KeyRange.single(Bytes.utf8(words[1]))))
+                .range(ANONYMOUS, RangeRequest.of(KeyRange.single(Bytes.utf8(words[1]))))
                 .toCompletableFuture()
                 .join()
                 .kvs();
