@@ -32,7 +32,7 @@ final class SpaceProbe {
   static final String SECONDS = "cairn.space.seconds";
 
   private static final long MIB = 1 << 20;
-  private static final long WRITTEN_MIN = 24 * MIB;
+  private static final int MEBIBYTES_MIN = 24;
   private static final long FIRST_PERIOD = 128 * MIB;
   private static final int SHARE = 8;
   private static final Duration BETWEEN_LOOKS = Duration.ofMillis(200);
@@ -137,7 +137,8 @@ final class SpaceProbe {
       engine.view().close();
       Size size = size();
       peak = peak.max(size);
-      if (written >= WRITTEN_MIN && size.isWithin(written / SHARE, Size.NONE)) {
+      if (written >= Effort.scale(MEBIBYTES_MIN) * MIB
+          && size.isWithin(written / SHARE, Size.NONE)) {
         return true;
       }
     }

@@ -5,7 +5,6 @@ import io.cairn.conformancetests.internal.Scratch;
 import io.cairn.spi.storage.StorageEngine;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +30,7 @@ record Aging(List<Step> steps, String description) {
       Dice dice = new Dice(new SplittableRandom(seed));
       List<Step> steps = new ArrayList<>();
       Set<Path> seen = new HashSet<>();
-      Map<Path, Long> files = new HashMap<>();
+      Map<Path, Long> files = Map.of();
       int rounds = 0;
       boolean reuses = false;
       try (StorageEngine engine = subject.open(directory, Subject.MEBIBYTES)) {

@@ -21,7 +21,8 @@ public final class ChildJvm {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(argument -> argument.matches("--(enable-native|add-opens|sun-misc).*"))
+        .filter(argument ->
+            argument.matches("(--enable-native|--add-opens|--sun-misc|-Djava.library.path=).*"))
         .forEach(command::add);
     // The child needs this flag. The manifest of the kit's jar also enables native access, but the
     // manifest applies only to a JVM that is started with -jar.
