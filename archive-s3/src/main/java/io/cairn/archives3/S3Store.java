@@ -117,7 +117,11 @@ final class S3Store implements ObjectStore {
       String start = root.get();
       ListObjectsV2Request.Builder request =
           ListObjectsV2Request.builder().bucket(bucket).prefix(start + prefix);
-      if (!after.isEmpty()) {
+      // SeaweedFS ignores the prefix if the listing starts outside it.
+      if (after.compareTo(prefix) > 0) {
+        if (!after.startsWith(prefix)) {
+          return;
+        }
         request.startAfter(start + after);
       }
       for (S3Object object : client.listObjectsV2Paginator(request.build()).contents()) {
