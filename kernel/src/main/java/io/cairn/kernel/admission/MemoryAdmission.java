@@ -89,6 +89,7 @@ public final class MemoryAdmission {
     context
         .statePublisher()
         .listen((before, after) -> {
+          after.store().index().admitsUpTo(limits.indexBytes().value());
           if (after.compactRevision() != before.compactRevision()
               && indexBytes(after) > limits.indexBytes().value() / 4 * 3) {
             countTombstonesSoon();

@@ -4,6 +4,7 @@ package io.cairn.kernel.index;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A chain from which a record is dropped is rewritten. A long chain is rewritten in pieces
  * ({@link LongChain}), because writes have to wait while a step runs. Other chains are only read.
+ * Finally the leaves of both trees are packed.
  *
  * <p>The writer may write between two steps; the compaction continues after the last key it has
  * processed. The changes of a step are published with the writer's current batch, and earlier
@@ -33,6 +35,7 @@ public final class IndexCompaction {
   private final PageSlab slab;
   private final TreeEditor editor;
   private final HistoryPages history;
+  private final List<LeafPacking.Pass> packing;
   private final long compactRevision;
   private final int longFrom;
   private final PageRows rows = new PageRows(false);
@@ -56,10 +59,16 @@ public final class IndexCompaction {
   private long dropped;
 
   IndexCompaction(
-      PageSlab slab, TreeEditor editor, HistoryPages history, long compactRevision, int longFrom) {
+      PageSlab slab,
+      TreeEditor editor,
+      HistoryPages history,
+      List<LeafPacking.Pass> packing,
+      long compactRevision,
+      int longFrom) {
     this.slab = slab;
     this.editor = editor;
     this.history = history;
+    this.packing = packing;
     this.compactRevision = compactRevision;
     this.longFrom = longFrom;
   }
@@ -98,7 +107,12 @@ public final class IndexCompaction {
         longChain = chain.isDone() ? null : chain;
       }
     }
-    return position != null;
+    for (LeafPacking.Pass pass : packing) {
+      while (!pass.isDone() && visited < records) {
+        visited += pass.step();
+      }
+    }
+    return !packing.getLast().isDone();
   }
 
   /**

@@ -96,6 +96,12 @@ public final class IndexLoader {
       runs.addAll(partition.runs);
     }
     install(merged(runs));
+    // The load leaves free space in each leaf, but keys that were admitted must fit again.
+    for (LeafPacking.Pass pass : index.writer().packingPasses()) {
+      while (index.isMemoryShort() && !pass.isDone()) {
+        pass.step();
+      }
+    }
     return index.writer().publish(revision);
   }
 

@@ -31,6 +31,7 @@ public final class IndexWriter implements IndexReader {
   private final TreeEditor editor;
   private final LeasedKeys leased;
   private final HistoryPages history;
+  private final LeafPacking packing;
   private long newest;
 
   IndexWriter(
@@ -40,6 +41,7 @@ public final class IndexWriter implements IndexReader {
     this.editor = editor;
     this.leased = leased;
     this.history = history;
+    this.packing = new LeafPacking(slab, editor, index::isMemoryShort);
   }
 
   @Override
@@ -109,6 +111,7 @@ public final class IndexWriter implements IndexReader {
     int i = PageKeys.find(slab, s, b, array, key.offset(), key.length());
     if (i < 0) {
       editor.insert(-i - 1, array, key.offset(), key.length(), main, sub, valueLength, lease);
+      packing.absorbSplit(key);
       leased.move(key, 0, lease);
       return new KeyRecord(main, main, sub, 1);
     }
@@ -124,6 +127,7 @@ public final class IndexWriter implements IndexReader {
       editor.addAlive(1);
     }
     editor.update(i, create, main, version + 1, sub, valueLength, lease, older);
+    packing.absorbSplit(key);
     return new KeyRecord(create, main, sub, version + 1);
   }
 
@@ -164,7 +168,9 @@ public final class IndexWriter implements IndexReader {
       isWidened = editor.update(i, create, main, 0, sub, length, code >>> Integer.SIZE, (int) code);
     }
     if (isWidened && DeletedPut.isOfLargeRevision(sub)) {
-      editor.fillLeavesBefore(array, key.offset(), key.length());
+      packing.fillLeavesBefore(key);
+    } else {
+      packing.absorbSplit(key);
     }
     return before;
   }
@@ -230,6 +236,10 @@ public final class IndexWriter implements IndexReader {
    * records. Tests use this method to vary the threshold.
    */
   IndexCompaction compaction(long compactRevision, int longFrom) {
-    return new IndexCompaction(slab, editor, history, compactRevision, longFrom);
+    return new IndexCompaction(slab, editor, history, packingPasses(), compactRevision, longFrom);
+  }
+
+  List<LeafPacking.Pass> packingPasses() {
+    return List.of(packing.pass(), leased.packing().pass());
   }
 }

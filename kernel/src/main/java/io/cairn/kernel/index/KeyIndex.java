@@ -25,7 +25,7 @@ public final class KeyIndex implements AutoCloseable {
   private final PageSlab slab = new PageSlab();
   private final Reclamation reclamation = new Reclamation(slab);
   private final TreeEditor editor = new TreeEditor(slab, reclamation);
-  private final LeasedKeys leased = new LeasedKeys(slab, reclamation);
+  private final LeasedKeys leased = new LeasedKeys(slab, reclamation, this::isMemoryShort);
   private final HistoryPages history = new HistoryPages(slab, reclamation::retire);
   private final IndexWriter writer = new IndexWriter(this, slab, editor, leased, history);
 
@@ -36,6 +36,9 @@ public final class KeyIndex implements AutoCloseable {
   private volatile long publishedBytes;
 
   private final long limitBytes;
+
+  /** See {@link #admitsUpTo}. Any thread may set it, and the writer reads it. */
+  private volatile long admittedBytes;
 
   /** An empty index without a limit. */
   public KeyIndex() {
@@ -50,6 +53,7 @@ public final class KeyIndex implements AutoCloseable {
    */
   public KeyIndex(long limitBytes) {
     this.limitBytes = limitBytes;
+    this.admittedBytes = limitBytes;
     published = new IndexRoot(editor.root(), 0, 0, reclamation.batch(), leased.root());
     reclamation.nextBatch();
   }
@@ -80,8 +84,25 @@ public final class KeyIndex implements AutoCloseable {
     IndexRoot root = new IndexRoot(page, revision, alive, reclamation.batch(), leased.root());
     published = root;
     reclamation.nextBatch();
-    publishedBytes = usedBytes() - (long) reclamation.waiting() * Page.SIZE;
+    publishedBytes = writtenBytes();
     return root;
+  }
+
+  private long writtenBytes() {
+    return usedBytes() - (long) reclamation.waiting() * Page.SIZE;
+  }
+
+  /**
+   * Sets the size at which puts are refused. Another member's limit may be below that of this
+   * index.
+   */
+  public void admitsUpTo(long bytes) {
+    admittedBytes = bytes;
+  }
+
+  /** Whether the writer should spend time to save pages. */
+  boolean isMemoryShort() {
+    return writtenBytes() > admittedBytes / 3 * 2;
   }
 
   /** Pins the newest published state. */
@@ -97,9 +118,9 @@ public final class KeyIndex implements AutoCloseable {
   /**
    * Pins {@code root}, a state that this index has published.
    *
-   * @return null if the index is retired, or if two or more states were published after {@code
-   *     root}. The pages of such an old root may have been reused. The caller should retry with a
-   *     newer root
+   * @return null if the index is retired, or if {@code root} is no longer the newest state and the
+   *     writer has moved on. The pages of such an old root may have been reused. The caller should
+   *     retry with a newer root
    */
   public @Nullable IndexView tryView(IndexRoot root) {
     ReaderSlots.Block block = reclamation.readers().first();

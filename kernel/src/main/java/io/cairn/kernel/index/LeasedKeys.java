@@ -6,6 +6,7 @@ import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * The keys attached to each lease: a second tree in the same page memory as the main tree. The keys
@@ -18,10 +19,16 @@ import java.util.List;
 final class LeasedKeys {
   private final PageSlab slab;
   private final TreeEditor editor;
+  private final LeafPacking packing;
 
-  LeasedKeys(PageSlab slab, Reclamation reclamation) {
+  LeasedKeys(PageSlab slab, Reclamation reclamation, BooleanSupplier isMemoryShort) {
     this.slab = slab;
     this.editor = new TreeEditor(slab, reclamation);
+    this.packing = new LeafPacking(slab, editor, isMemoryShort);
+  }
+
+  LeafPacking packing() {
+    return packing;
   }
 
   /** Returns the root page of this tree in the batch that is being written. */
@@ -70,6 +77,7 @@ final class LeasedKeys {
     int i = find(descend(entry), entry);
     InvariantViolation.check(i < 0, "a key is attached to a lease at most once");
     editor.insert(-i - 1, entry.array(), 0, entry.length(), 0, 0, 0, 0);
+    packing.absorbSplit(entry);
   }
 
   private void detach(Bytes entry) {

@@ -260,14 +260,15 @@ final class PageRows {
   }
 
   /**
-   * Returns the end of the longest sequence of rows that begins at {@code from} and fits a page.
+   * Returns the end of the longest sequence of rows that begins at {@code from} and fits into
+   * {@code bytes}.
    */
-  int endOfPage(int from) {
+  int endOfPage(int from, int bytes) {
     int low = from;
-    int high = count;
+    int high = Math.min(count, from + bytes / Page.ROW_KEY);
     while (low < high) {
       int middle = (low + high + 1) >>> 1;
-      if (size(from, middle) <= Page.CAPACITY) {
+      if (size(from, middle) <= bytes) {
         low = middle;
       } else {
         high = middle - 1;

@@ -16,6 +16,11 @@ package io.cairn.kernel.index;
  * pages are kept.
  */
 final class Reclamation {
+  /**
+   * A batch that has replaced this many pages gives up the older state, which the store has left by
+   * then. Two large deletions in a row would otherwise hold three copies of the index.
+   */
+  private static final int LARGE_BATCH_PAGES = 32;
 
   private final PageSlab slab;
   private final ReaderSlots readers = new ReaderSlots();
@@ -34,6 +39,7 @@ final class Reclamation {
   private long[] retiredBy = new long[256];
   private int first;
   private int count;
+  private int retiredInBatch;
 
   Reclamation(PageSlab slab) {
     this.slab = slab;
@@ -66,6 +72,9 @@ final class Reclamation {
 
   /** Queues a page to be freed later, because readers of published states may still use it. */
   void retire(int page) {
+    if (++retiredInBatch % LARGE_BATCH_PAGES == 0) {
+      freeBefore(Math.max(1, batch - 1));
+    }
     if (count == pages.length) {
       grow();
     }
@@ -92,8 +101,12 @@ final class Reclamation {
    * reader can reach.
    */
   void nextBatch() {
-    long oldestPinnable = Math.max(1, batch - 1);
     batch++;
+    retiredInBatch = 0;
+    freeBefore(Math.max(1, batch - 2));
+  }
+
+  private void freeBefore(long oldestPinnable) {
     if (count == 0) {
       // There are no pages to free, so readers may keep pinning older epochs. Leave `pinnable`
       // unchanged until a later batch retires a page.

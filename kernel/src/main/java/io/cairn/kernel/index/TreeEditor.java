@@ -26,17 +26,13 @@ final class TreeEditor {
 
   private static final int MERGE_MAX = Page.CAPACITY * 17 / 20;
 
-  /** Covers the parts of a leaf that has split, and the partly filled leaf before them. */
-  private static final int FILLED_AT_ONCE = 4;
-
-  private static final int FULL_FROM = Page.CAPACITY * 49 / 50;
-
   private final PageSlab slab;
   private final Reclamation reclamation;
   private final int[] path = new int[DEPTH_MAX];
   private final int[] slot = new int[DEPTH_MAX];
   private int depth;
   private int root;
+  private boolean hasSplit;
   private final PageRows leafRows = new PageRows(false);
 
   /** Creates an editor with an empty tree. */
@@ -64,6 +60,7 @@ final class TreeEditor {
     root = own(root);
     int page = root;
     depth = 0;
+    hasSplit = false;
     while (true) {
       path[depth] = page;
       PageMemory s = memory(page);
@@ -116,65 +113,58 @@ final class TreeEditor {
     return true;
   }
 
-  /**
-   * Packs the last leaves before that of {@code key} into as few pages as possible, if this batch
-   * has written them. A large deletion widens the rows of each leaf that it passes, and would
-   * otherwise leave two pages for each full one. This invalidates the saved path to the leaf.
-   */
-  void fillLeavesBefore(byte[] key, int at, int length) {
-    descend(key, at, length);
-    if (depth == 0) {
-      return;
-    }
-    int to = slot[depth - 1];
-    int from = to;
-    for (int i = to - 1; i >= Math.max(0, to - FILLED_AT_ONCE) && isOwn(sibling(i)); i--) {
-      if (Page.used(memory(sibling(i)), base(sibling(i))) < FULL_FROM) {
-        from = i;
-      }
-    }
-    if (to - from > 1) {
-      fillLeaves(from, to);
-    }
+  /** The number of leaves below the current leaf's parent. */
+  int siblings() {
+    return depth == 0 ? 1 : Page.count(memory(path[depth - 1]), base(path[depth - 1]));
+  }
+
+  /** The position of the current leaf among its {@link #siblings}. */
+  int position() {
+    return depth == 0 ? 0 : slot[depth - 1];
   }
 
   /** Child {@code i} of the current leaf's parent. */
-  private int sibling(int i) {
+  int sibling(int i) {
     PageMemory s = memory(path[depth - 1]);
     return Page.child(s, Page.row(s, base(path[depth - 1]), i));
   }
 
-  private void fillLeaves(int from, int to) {
+  /** Whether a page has split since the last {@link #descend}. */
+  boolean hasSplit() {
+    return hasSplit;
+  }
+
+  /**
+   * Replaces the siblings {@code from} (inclusive) to {@code to} (exclusive) with leaves of at most
+   * {@code fillBytes}. {@code rows} must hold all their rows. This invalidates the saved path.
+   */
+  void replaceLeaves(int from, int to, PageRows rows, int fillBytes) {
     PageRows above = new PageRows(true);
     above.load(memory(path[depth - 1]), base(path[depth - 1]));
-    int first = above.link[from];
-    leafRows.clear();
-    leafRows.load(memory(first), base(first));
-    for (int i = from + 1; i < to; i++) {
-      int leaf = above.link[from + 1];
-      leafRows.load(memory(leaf), base(leaf));
-      discard(leaf);
-      discardTail(above.tailPage[from + 1]);
-      above.remove(from + 1);
+    discard(above.link[from]);
+    for (int i = to - 1; i > from; i--) {
+      discard(above.link[i]);
+      discardTail(above.tailPage[i]);
+      above.remove(i);
     }
-    int end = fill(first, 0);
-    above.setChild(from, first, Tree.alive(slab, first));
     PageRows further = new PageRows(true);
-    while (end < leafRows.count) {
+    for (int begin = 0; begin < rows.count; ) {
+      int end = rows.endOfPage(begin, fillBytes);
       int leaf = slab.allocate();
-      further.addSeparator(slab, leafRows, end);
-      end = fill(leaf, end);
-      further.setChild(further.count - 1, leaf, Tree.alive(slab, leaf));
+      rows.write(begin, end, memory(leaf), base(leaf), reclamation.batch());
+      if (begin == 0) {
+        above.setChild(from, leaf, Tree.alive(slab, leaf));
+      } else {
+        further.addSeparator(slab, rows, begin);
+        further.setChild(further.count - 1, leaf, Tree.alive(slab, leaf));
+      }
+      begin = end;
     }
     addChildren(above, from + 1, further);
     pack(depth - 1, above, -1);
-  }
-
-  /** Writes as many of {@link #leafRows} as fit, and returns the first row that is left. */
-  private int fill(int leaf, int from) {
-    int to = leafRows.endOfPage(from);
-    leafRows.write(from, to, memory(leaf), base(leaf), reclamation.batch());
-    return to;
+    if (!hasSplit) {
+      merge(depth - 1);
+    }
   }
 
   /**
@@ -276,6 +266,7 @@ final class TreeEditor {
       rows.write(from, to, memory(page), base(page), reclamation.batch());
       return;
     }
+    hasSplit = true;
     int cut = rows.cut(from, to, inserted);
     spread(rows, from, cut, page, inserted, promoted);
     int right = slab.allocate();
@@ -350,15 +341,28 @@ final class TreeEditor {
     int parent = path[level - 1];
     PageMemory p = memory(parent);
     long pb = base(parent);
-    if (Page.used(memory(page), base(page)) > MERGE_BELOW || Page.count(p, pb) == 1) {
+    if (used(page) > MERGE_BELOW) {
       return;
     }
-    int left = Math.min(slot[level - 1], Page.count(p, pb) - 2);
+    // A compaction moves to the right, so the left neighbour has already shrunk.
+    int at = slot[level - 1];
+    if ((at > 0 && join(parent, at - 1)) || (at + 1 < Page.count(p, pb) && join(parent, at))) {
+      merge(level - 1);
+    }
+  }
+
+  /** Joins child {@code left} of a writable page with the next child, if they fit into one page. */
+  private boolean join(int parent, int left) {
+    PageMemory p = memory(parent);
+    long pb = base(parent);
+    int leftPage = Page.child(p, Page.row(p, pb, left));
+    int rightPage = Page.child(p, Page.row(p, pb, left + 1));
+    if (used(leftPage) + used(rightPage) > MERGE_MAX + Page.PREFIX_MAX) {
+      return false;
+    }
     PageRows above = new PageRows(true);
     above.load(p, pb);
-    int leftPage = above.link[left];
-    int rightPage = above.link[left + 1];
-    PageRows rows = new PageRows(Page.isInner(memory(page), base(page)));
+    PageRows rows = new PageRows(Page.isInner(memory(leftPage), base(leftPage)));
     rows.load(memory(leftPage), base(leftPage));
     int seam = rows.count;
     rows.load(memory(rightPage), base(rightPage));
@@ -366,7 +370,7 @@ final class TreeEditor {
       rows.setKey(seam, above, left + 1);
     }
     if (rows.size(0, rows.count) > MERGE_MAX) {
-      return;
+      return false;
     }
     if (!rows.inner) {
       discardTail(above.tailPage[left + 1]);
@@ -377,7 +381,7 @@ final class TreeEditor {
     above.setChild(left, merged, rows.alive());
     above.remove(left + 1);
     above.write(0, above.count, p, pb, reclamation.batch());
-    merge(level - 1);
+    return true;
   }
 
   /** Replaces the root with its child for as long as the root has only one child. */
@@ -409,7 +413,8 @@ final class TreeEditor {
     return copy;
   }
 
-  private boolean isOwn(int page) {
+  /** Whether the current batch has written the page. */
+  boolean isOwn(int page) {
     return Page.epoch(memory(page), base(page)) == reclamation.batch();
   }
 
@@ -429,6 +434,10 @@ final class TreeEditor {
       reclamation.retire(page);
       page = next;
     }
+  }
+
+  int used(int page) {
+    return Page.used(memory(page), base(page));
   }
 
   private PageMemory memory(int page) {

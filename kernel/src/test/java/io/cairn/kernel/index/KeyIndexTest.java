@@ -43,6 +43,7 @@ final class KeyIndexTest {
     World(long seed) {
       random = new Random(seed);
       keys = new RandomKeys(random, seed % 3 == 0 ? 20_000 : 1_100);
+      index.admitsUpTo(seed % 2 == 0 ? 0 : Long.MAX_VALUE);
     }
 
     /** Writes one revision with one or a few changes. */

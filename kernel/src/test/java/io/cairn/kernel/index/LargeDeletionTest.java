@@ -20,6 +20,10 @@ import org.junit.jupiter.params.provider.FieldSource;
 @Tag("slow")
 final class LargeDeletionTest {
   private static final double PEAK_FACTOR = 12.0 / 5;
+
+  /** One tombstone widens a leaf of short keys by a quarter, and then both copies are that wide. */
+  private static final double WIDENED_PEAK_FACTOR = 2.75;
+
   private static final int KEYS = 100_000;
   private static final Bytes VALUE = Bytes.utf8("v");
 
@@ -62,7 +66,7 @@ final class LargeDeletionTest {
       delete(writer.takeLeased(lease, KEYS, Long.MAX_VALUE));
     }
 
-    checkPeakAndRestart();
+    checkPeakAndRestart(PEAK_FACTOR);
   }
 
   @ParameterizedTest
@@ -73,7 +77,26 @@ final class LargeDeletionTest {
 
     keys.forEach(key -> delete(List.of(key)));
 
-    checkPeakAndRestart();
+    checkPeakAndRestart(PEAK_FACTOR);
+  }
+
+  @ParameterizedTest
+  @FieldSource("STORES")
+  void deletionOfARangeAfterSingleKeysIsBounded(Store store) {
+    List<Bytes> keys = fill(store);
+    Random random = new Random(1);
+    List<Bytes> rest = new ArrayList<>();
+
+    for (Bytes key : keys) {
+      if (random.nextInt(50) == 0) {
+        delete(List.of(key));
+      } else {
+        rest.add(key);
+      }
+    }
+    delete(rest);
+
+    checkPeakAndRestart(store.padding() == 0 ? WIDENED_PEAK_FACTOR : PEAK_FACTOR);
   }
 
   private List<Bytes> fill(Store store) {
@@ -96,6 +119,7 @@ final class LargeDeletionTest {
     writer.publish(revision);
     writer.publish(revision);
     fullBytes = index.publishedBytes();
+    index.admitsUpTo(fullBytes);
     return keys;
   }
 
@@ -109,9 +133,9 @@ final class LargeDeletionTest {
     writer.publish(revision);
   }
 
-  private void checkPeakAndRestart() {
+  private void checkPeakAndRestart(double peakFactor) {
     checkHistory(index);
-    assertThat((double) peakBytes / fullBytes).as("peak").isLessThan(PEAK_FACTOR);
+    assertThat((double) peakBytes / fullBytes).as("peak").isLessThan(peakFactor);
     try (KeyIndex loaded = new KeyIndex(fullBytes)) {
       IndexLoader loader = loaded.loader(1);
       try (IndexLoader.Partition all = loader.partition(0)) {
