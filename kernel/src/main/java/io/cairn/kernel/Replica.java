@@ -32,6 +32,7 @@ import io.cairn.kernel.state.StatePublisher;
 import io.cairn.kernel.state.StateStore;
 import io.cairn.kernel.state.StoreRetirement;
 import io.cairn.kernel.state.StoredRecords;
+import io.cairn.kernel.state.Throttling;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
@@ -55,6 +56,7 @@ final class Replica implements AutoCloseable {
   final RevisionPins pins;
   final ReadLanes readLanes;
   final EngineFlusher flush;
+  final Throttling throttling;
   final Compactor compactor;
   final EngineSnapshots transfers;
   final ReplicatedState machine;
@@ -154,8 +156,10 @@ final class Replica implements AutoCloseable {
             policy.rebuild().map(this::withoutSnapshots));
 
     this.records = new StoredRecords(statePublisher, cache, whenDamaged);
+    this.throttling = new Throttling(environment.time(), environment.log());
     this.flush =
-        new EngineFlusher(statePublisher, recent, cache, scheduler, options.flush(), whenDamaged);
+        new EngineFlusher(
+            statePublisher, recent, cache, scheduler, options.flush(), throttling, whenDamaged);
     this.pins =
         new RevisionPins(
             statePublisher,

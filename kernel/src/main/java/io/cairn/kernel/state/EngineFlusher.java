@@ -63,6 +63,7 @@ public final class EngineFlusher implements FlushedEngine {
   private final Scheduler scheduler;
   private final Lane lane;
   private final KernelOptions.Flush options;
+  private final Throttling throttling;
   private final Consumer<StorageException.Damaged> whenDamaged;
 
   // The states waiting to be flushed (in order of publication), the callers that wait for a flush,
@@ -121,6 +122,7 @@ public final class EngineFlusher implements FlushedEngine {
       RecordCache cache,
       Scheduler scheduler,
       KernelOptions.Flush options,
+      Throttling throttling,
       Consumer<StorageException.Damaged> whenDamaged) {
     State recovered = statePublisher.state();
     this.engine = recovered.store().engine();
@@ -130,6 +132,7 @@ public final class EngineFlusher implements FlushedEngine {
     this.scheduler = scheduler;
     this.lane = scheduler.lane("flush");
     this.options = options;
+    this.throttling = throttling;
     this.whenDamaged = whenDamaged;
     this.newest = recovered;
     this.committedIndex = recovered.appliedIndex();
@@ -222,7 +225,7 @@ public final class EngineFlusher implements FlushedEngine {
   public void makeRoom() {
     long bytes = recent.unflushedBytes() + queuedMutationBytes;
     if (bytes > options.unflushedBytesMax()) {
-      flushNow();
+      throttling.await(this::flushNow);
     }
   }
 
@@ -240,6 +243,10 @@ public final class EngineFlusher implements FlushedEngine {
    */
   @OnLane("apply")
   public void flushAhead(RecentView unpublished) {
+    throttling.await(() -> commitAhead(unpublished));
+  }
+
+  private void commitAhead(RecentView unpublished) {
     synchronized (commits) {
       commitQueued();
       long position = recent.flushedPosition();
