@@ -191,6 +191,15 @@ groups:
           summary: "the archive of {{ $labels.instance }} has not been verified for two days"
           action: Run 'cairnutl archive verify' daily, with credentials that may write its result.
 
+      - alert: CairnComparisonOverdue
+        expr: time() - cairn_members_equal_timestamp_seconds > 12 * 3600
+        for: 12h
+        labels:
+          severity: warning
+        annotations:
+          summary: "the data of {{ $labels.instance }} has not been found equal to that of all other members for over 12 hours"
+          action: Check that all members run the same release, and read the leader's log. For a very large store, lower --compact-hash-check-time.
+
       - alert: CairnRepeatedRepairs
         expr: sum without (kind) (cairn_repairs_last_day) > 1
         labels:

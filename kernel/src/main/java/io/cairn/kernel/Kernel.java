@@ -410,6 +410,8 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
       case PeerRequest.Inspect question -> peerInspection.serve(question);
       case PeerRequest.CompactionHash question -> historyComparison.serve(question);
       case PeerRequest.ContentHash question -> historyComparison.serve(question);
+      case PeerRequest.WindowHash window -> historyComparison.windows().serve(window);
+      case PeerRequest.Compared progress -> historyComparison.windows().serve(progress);
       case PeerRequest.Soundness _ ->
           CompletableFuture.completedFuture(replica.whenDamaged.soundness());
       case PeerRequest.Serving _ -> CompletableFuture.completedFuture(availability.report());
@@ -451,6 +453,8 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   public void collect(MetricSink sink) {
     metrics.collect(sink);
     admission.collect(sink);
+    historyComparison.windows().collect(sink);
+    replica.throttling.collect(sink);
     scrub.ifPresent(running -> running.collect(sink));
   }
 

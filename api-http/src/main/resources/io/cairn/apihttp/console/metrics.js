@@ -11,6 +11,7 @@ const GAUGES = {
   hasLeader: 'etcd_server_has_leader',
   watchers: 'etcd_debugging_mvcc_watcher_total',
   compactRevision: 'etcd_debugging_mvcc_compact_revision',
+  foundEqual: 'cairn_members_equal_timestamp_seconds',
   archives: 'cairn_archive_active',
   archiveLag: 'cairn_archive_lag_seconds',
   archiveRevision: 'cairn_archive_revision',

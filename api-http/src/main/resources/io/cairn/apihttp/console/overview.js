@@ -187,6 +187,11 @@ function archive(members) {
   return archiveRevision > 0 ? `restores up to revision ${number(archiveRevision)}, ${behind} behind; ${verified}` : 'not restorable yet';
 }
 
+function comparison(members) {
+  const at = Math.max(...members.map(({metrics}) => metrics?.foundEqual ?? 0));
+  return at > 0 ? `found equal on all members ${duration(Math.floor(Date.now() / 1000 - at))} ago` : 'not yet found equal on all members';
+}
+
 function pluginTable({members}) {
   const parts = members.find(({self}) => self)?.about?.parts ?? [];
   return table(['Plugin', 'Kind', 'Version', 'Description'], parts.map((part) =>
@@ -204,6 +209,7 @@ function aboutView({own, members}) {
       ['Cluster ID', el('code', {}, hexId(own.header.cluster_id))],
       ['Term', own.raftTerm],
       ['History', compacted > 0 ? `from revision ${number(compacted)}` : 'never compacted'],
+      ...(members.length > 1 ? [['Data', comparison(members)]] : []),
       ['Archive', archive(members)],
       ...(about ? [['Cairn', about.version], ['Java', about.java]] : []),
       ...(checks.length ? [['Health checks', el('div', {class: 'line'}, checks)]] : []),

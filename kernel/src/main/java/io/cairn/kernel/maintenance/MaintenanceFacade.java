@@ -8,6 +8,7 @@ import io.cairn.kernel.command.Command;
 import io.cairn.kernel.index.IndexView;
 import io.cairn.kernel.maintenance.Downgrades.Version;
 import io.cairn.kernel.metrics.RequestMetrics;
+import io.cairn.kernel.peer.PeerRequest;
 import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.kernel.request.StoreFutures;
@@ -59,7 +60,7 @@ public final class MaintenanceFacade implements MaintenanceService {
 
   /**
    * The maximum amount of history, in bytes, that is hashed before a compaction. Reading this much
-   * takes tens of milliseconds.
+   * takes tens of milliseconds. {@link WindowComparison} does not depend on this hash.
    */
   private static final long COMPACTION_HASH_BYTES_MAX = 16 << 20;
 
@@ -187,8 +188,11 @@ public final class MaintenanceFacade implements MaintenanceService {
     // Wait until compactions have freed their records. When a store is full, the operator compacts
     // it, defragments it and disarms the alarm. If defragmentation returned before the space was
     // free, the alarm would be raised again.
-    return context.administer(
-        caller, () -> StoreFutures.then(parts.compacted().get(), done -> spaceReclaimer.reclaim()));
+    return context.administer(caller, this::reclaimWhenCompacted);
+  }
+
+  private CompletableFuture<Void> reclaimWhenCompacted() {
+    return StoreFutures.then(parts.compacted().get(), done -> spaceReclaimer.reclaim());
   }
 
   @Override
@@ -224,6 +228,11 @@ public final class MaintenanceFacade implements MaintenanceService {
    * hash from now on.
    */
   public CompletableFuture<?> beforeFreeing(AppliedCompaction compaction) {
+    if (!parts.alarms().list(Alarm.Kind.NOSPACE).isEmpty()) {
+      // An engine may tolerate some garbage, but a full store needs every byte that was freed. The
+      // reclaimer logs a failure.
+      var _ = reclaimWhenCompacted();
+    }
     Supplier<IndexView> indexes =
         () -> {
           StateView view = StateView.pin(context.statePublisher());
@@ -272,22 +281,44 @@ public final class MaintenanceFacade implements MaintenanceService {
       return StoreFutures.refused(new Reason.Compacted(state.compactRevision()));
     }
     RevisionPins.Pin pin = parts.pins().pinAll();
-    Supplier<IndexView> indexes =
-        () -> {
-          StateView view = StateView.pin(context.statePublisher());
-          try {
-            pin.check();
-          } catch (StoreException overtaken) {
-            view.close();
-            throw overtaken;
-          }
-          return view.keys();
-        };
     CompletableFuture<HistoryHash.Outcome> hash =
-        reads.read(caller.call(), view -> HistoryHash.open(view, indexes, revision));
+        reads.read(caller.call(), view -> HistoryHash.open(view, () -> index(pin), revision));
     var _ = hash.whenComplete((outcome, failure) -> pin.close());
     return StoreFutures.then(
         hash, outcome -> CompletableFuture.completedFuture(hashResponse(outcome)));
+  }
+
+  /**
+   * Hashes a window. The future fails if this member has compacted beyond the window's compact
+   * revision.
+   */
+  CompletableFuture<WindowHash.Result> hashWindow(PeerRequest.WindowHash window) {
+    RevisionPins.Pin pin;
+    try {
+      pin = parts.pins().pin(window.compactRevision());
+    } catch (StoreException compacted) {
+      return CompletableFuture.failedFuture(compacted);
+    }
+    CompletableFuture<?> applied =
+        context.statePublisher().state().revision() < window.neededRevision()
+            ? context.barrier().pass()
+            : CompletableFuture.completedFuture(null);
+    return applied
+        .thenCompose(_ ->
+            reads.read(Caller.Call.ENDLESS, view -> new WindowHash(view, () -> index(pin), window)))
+        .whenComplete((_, _) -> pin.close());
+  }
+
+  /** Opens a view of the latest index in which the pinned revision is readable. */
+  private IndexView index(RevisionPins.Pin pin) {
+    StateView view = StateView.pin(context.statePublisher());
+    try {
+      pin.check();
+    } catch (StoreException overtaken) {
+      view.close();
+      throw overtaken;
+    }
+    return view.keys();
   }
 
   private KvHash hashResponse(HistoryHash.Outcome outcome) {

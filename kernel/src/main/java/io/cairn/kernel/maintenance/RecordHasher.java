@@ -36,6 +36,7 @@ public final class RecordHasher {
 
   private final CRC32C crc = new CRC32C();
   private long bytes;
+  private long records;
 
   /**
    * The revision that determines which compacted records are hashed; -1 until it is first needed. A
@@ -72,6 +73,7 @@ public final class RecordHasher {
       crc.update(key.array(), key.offset(), key.length());
       crc.update(record.array(), record.offset(), record.length());
       bytes += record.length();
+      records++;
     }
   }
 
@@ -83,8 +85,11 @@ public final class RecordHasher {
       return false;
     }
     if (currentAt < 0) {
-      boolean keysExist = endsWithDeletion || index.scan(KeyRange.ALL, revision).next();
-      currentAt = keysExist ? revision : compactRevision;
+      boolean fallsBack =
+          revision != compactRevision
+              && !endsWithDeletion
+              && !index.scan(KeyRange.ALL, revision).next();
+      currentAt = fallsBack ? compactRevision : revision;
     }
     KeyRecord current = index.get(KeyValueFormat.key(record), currentAt);
     return current != null && current.modRevision() == key.main() && current.sub() == key.sub();
@@ -93,6 +98,11 @@ public final class RecordHasher {
   /** The total size of the records that have been hashed so far. */
   long bytes() {
     return bytes;
+  }
+
+  /** The number of records that have been hashed so far. */
+  long records() {
+    return records;
   }
 
   /** The hash over the records that were added. */

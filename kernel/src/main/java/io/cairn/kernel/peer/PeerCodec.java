@@ -3,6 +3,7 @@ package io.cairn.kernel.peer;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.cairn.kernel.records.RevisionKey;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Reason;
 import java.nio.BufferUnderflowException;
@@ -29,6 +30,8 @@ final class PeerCodec {
   private static final byte CONTENT_HASH = 7;
   private static final byte TRACE = 8;
   private static final byte MEMORY_LIMITS = 9;
+  private static final byte WINDOW_HASH = 10;
+  private static final byte COMPARED = 11;
   private static final byte INSPECT = 15;
   private static final byte SOUNDNESS = 20;
   private static final byte CONTRADICTED = 21;
@@ -57,6 +60,10 @@ final class PeerCodec {
       case PeerRequest.Inspect(Bytes content) -> inspection(content);
       case PeerRequest.CompactionHash(long revision) -> message(COMPACTION_HASH, revision);
       case PeerRequest.ContentHash(long revision) -> message(CONTENT_HASH, revision);
+      case PeerRequest.WindowHash(long floor, RevisionKey from, long last, long bytes) ->
+          message(WINDOW_HASH, floor, from.main(), from.sub(), last, bytes);
+      case PeerRequest.Compared(RevisionKey next, long last, long equalMillis) ->
+          message(COMPARED, next.main(), next.sub(), last, equalMillis);
       case PeerRequest.Soundness() -> message(SOUNDNESS);
       // Earlier releases ignore the field, and their response proves that they can be reached.
       case PeerRequest.Serving() -> message(SOUNDNESS, SERVING);
@@ -81,6 +88,11 @@ final class PeerCodec {
         case INSPECT -> new PeerRequest.Inspect(Bytes.copyOf(in));
         case COMPACTION_HASH -> new PeerRequest.CompactionHash(in.getLong());
         case CONTENT_HASH -> new PeerRequest.ContentHash(in.getLong());
+        case WINDOW_HASH ->
+            new PeerRequest.WindowHash(
+                in.getLong(), position(in), below(Long.MAX_VALUE, in), in.getLong());
+        case COMPARED ->
+            new PeerRequest.Compared(position(in), below(Long.MAX_VALUE, in), in.getLong());
         case MEMORY_LIMITS -> new PeerRequest.MemoryLimits();
         case SOUNDNESS ->
             in.hasRemaining() && in.getLong() == SERVING
@@ -141,6 +153,18 @@ final class PeerCodec {
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException("the response is truncated", e);
     }
+  }
+
+  private static RevisionKey position(ByteBuffer in) {
+    return new RevisionKey(below(Long.MAX_VALUE, in), (int) below(Integer.MAX_VALUE, in), false);
+  }
+
+  private static long below(long limit, ByteBuffer in) {
+    long number = in.getLong();
+    if (number < 0 || number >= limit) {
+      throw new IllegalArgumentException("invalid revision " + number);
+    }
+    return number;
   }
 
   private static Bytes trace(long requestId, String context) {

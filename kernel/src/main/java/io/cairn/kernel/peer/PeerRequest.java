@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.peer;
 
+import io.cairn.kernel.records.RevisionKey;
 import io.cairn.spi.store.Bytes;
 
 /** A request to another member's kernel. Most requests go to the leader. */
@@ -23,6 +24,26 @@ public sealed interface PeerRequest {
 
   /** Requests the hash of all data at {@code revision}. */
   record ContentHash(long revision) implements PeerRequest {}
+
+  /**
+   * Requests the hash of the records that a compaction to {@code compactRevision} retains. The
+   * window begins at {@code from}, and ends after {@code lastRevision} or about {@code bytes}.
+   */
+  record WindowHash(long compactRevision, RevisionKey from, long lastRevision, long bytes)
+      implements PeerRequest {
+    /** The revision that a member must have applied. */
+    public long neededRevision() {
+      return Math.max(compactRevision, lastRevision);
+    }
+  }
+
+  /**
+   * Tells the receiver that all members have equal records before {@code next}.
+   *
+   * @param lastRevision where the pass ends; 0 if there is no pass to continue
+   * @param equalMillis when the whole store was last found equal; 0 if unknown
+   */
+  record Compared(RevisionKey next, long lastRevision, long equalMillis) implements PeerRequest {}
 
   /** Asks whether the member's storage engine is free of known damage. */
   record Soundness() implements PeerRequest {}

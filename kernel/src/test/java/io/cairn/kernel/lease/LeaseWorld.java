@@ -96,6 +96,8 @@ final class LeaseWorld implements Proposer, Consensus {
           case PeerRequest.Promote _,
               PeerRequest.CompactionHash _,
               PeerRequest.ContentHash _,
+              PeerRequest.WindowHash _,
+              PeerRequest.Compared _,
               PeerRequest.Soundness _,
               PeerRequest.Serving _,
               PeerRequest.Contradicted _,

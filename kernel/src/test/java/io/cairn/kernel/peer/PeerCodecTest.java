@@ -4,6 +4,7 @@ package io.cairn.kernel.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cairn.kernel.records.RevisionKey;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Reason;
 import java.util.Arrays;
@@ -17,6 +18,8 @@ final class PeerCodecTest {
       List.of(
           new PeerRequest.KeepAlive(-7),
           new PeerRequest.MemoryLimits(),
+          new PeerRequest.WindowHash(-1, new RevisionKey(7, 3, false), 9, 1 << 20),
+          new PeerRequest.Compared(new RevisionKey(7, 3, false), 9, 1_700_000_000_000L),
           new PeerRequest.TimeToLive(7, false),
           new PeerRequest.TimeToLive(Long.MAX_VALUE, true),
           new PeerRequest.Promote(0x8e9e05c52164694dL));

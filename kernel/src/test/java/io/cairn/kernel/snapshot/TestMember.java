@@ -48,6 +48,7 @@ import java.util.concurrent.TimeUnit;
 public final class TestMember implements AutoCloseable {
   public static final long LEADER = 5;
   public static final long FOLLOWER = 6;
+  static final String URL = "http://127.0.0.1:2380";
 
   /** The messages logged, without their fields. */
   public final List<String> logged = new ArrayList<>();
@@ -57,11 +58,11 @@ public final class TestMember implements AutoCloseable {
   public final Kernel kernel;
   private final Life life;
 
-  private TestMember(
+  TestMember(
       Scheduler lanes,
       VirtualTime time,
       KernelOptions options,
-      LocalNetwork network,
+      LocalNetwork.Endpoint network,
       Consensus consensus,
       StorageEngine engine,
       EngineHome engines) {
@@ -77,7 +78,7 @@ public final class TestMember implements AutoCloseable {
                 engine,
                 engines,
                 consensus,
-                network.join(id, "http://127.0.0.1:2380"),
+                network,
                 AccessControl.open(),
                 (caller, view) -> CompletableFuture.completedFuture(Identity.ANONYMOUS)),
             new Kernel.Environment(
@@ -105,7 +106,13 @@ public final class TestMember implements AutoCloseable {
       StorageEngine engine,
       EngineHome engines) {
     return new TestMember(
-        time, time, options(id), new LocalNetwork(), new InlineConsensus(id, log), engine, engines);
+        time,
+        time,
+        options(id),
+        new LocalNetwork().join(id, URL),
+        new InlineConsensus(id, log),
+        engine,
+        engines);
   }
 
   /** A leader that is connected to {@code network}, and raises alarms if data differs. */
@@ -121,7 +128,7 @@ public final class TestMember implements AutoCloseable {
         time,
         time,
         options.build(),
-        network,
+        network.join(LEADER, URL),
         new InlineConsensus(LEADER, List.of()),
         engine,
         engines);
@@ -142,7 +149,7 @@ public final class TestMember implements AutoCloseable {
         lanes,
         time,
         options(id),
-        new LocalNetwork(),
+        new LocalNetwork().join(id, URL),
         new FollowingConsensus(LEADER),
         engine,
         engines);

@@ -266,6 +266,21 @@ tests:
               summary: m1 has repaired itself 2 times in 24 hours
               action: Read repairs/HISTORY in its data directory, and check its disk and memory.
 
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_members_equal_timestamp_seconds{instance="m1"}', values: '0x1500'}
+      - {series: 'cairn_members_equal_timestamp_seconds{instance="m2"}', values: '0+60x1500'}
+    alert_rule_test:
+      - eval_time: 23h
+        alertname: CairnComparisonOverdue
+      - eval_time: 25h
+        alertname: CairnComparisonOverdue
+        exp_alerts:
+          - exp_labels: {instance: m1, severity: warning}
+            exp_annotations:
+              summary: the data of m1 has not been found equal to that of all other members for over 12 hours
+              action: Check that all members run the same release, and read the leader's log. For a very large store, lower --compact-hash-check-time.
+
   # The target of member c has vanished. Member b only restarts.
   - interval: 1m
     input_series:

@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.maintenance;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.kernel.cluster.MemberRegistry;
+import io.cairn.kernel.cluster.Membership;
+import io.cairn.kernel.command.Command;
+import io.cairn.kernel.peer.PeerCalls;
+import io.cairn.kernel.peer.PeerRequest;
+import io.cairn.kernel.peer.PeerResponse;
+import io.cairn.kernel.peer.PeerResponse.CompactionHash;
+import io.cairn.kernel.request.ServiceContext;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.store.Alarm;
+import io.cairn.spi.store.Member;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Collects the members' hashes, and acts on a difference.
+ *
+ * <p>If a majority of the voters agrees, the members that differ are at fault, and are told to
+ * rebuild their engines. Learners do not count toward the majority, because they may have copied
+ * their data from a leader that had diverged.
+ */
+@ThreadSafe
+final class HashVote {
+  static final long RESPONSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+
+  private final ServiceContext context;
+  private final MemberRegistry members;
+  private final PeerCalls calls;
+  private final DamagedStorage damage;
+
+  // The last term in which this member distrusted the snapshot of a shared log. Only the leader
+  // stores snapshots, so once per term is enough. Only the lane accesses this field.
+  private long distrustedTerm;
+
+  HashVote(ServiceContext context, MemberRegistry members, PeerCalls calls, DamagedStorage damage) {
+    this.context = context;
+    this.members = members;
+    this.calls = calls;
+    this.damage = damage;
+  }
+
+  /** Begins a case whose alarms depend on {@code CompactHashCheck}. */
+  Case newCase() {
+    return new Case(context.options().cluster().corruptionAlarms());
+  }
+
+  /** Begins a case that always raises alarms. */
+  Case newAlarmingCase() {
+    return new Case(true);
+  }
+
+  /**
+   * Asks all members for their hash. A member is omitted if it does not respond, does not have the
+   * hash, or has another compact revision than {@code floor}. The future fails if {@code own}
+   * fails.
+   */
+  CompletableFuture<MemberHashes> ask(
+      CompletableFuture<PeerResponse> own, long floor, PeerRequest request, long timeoutNanos) {
+    Map<Long, CompletableFuture<PeerResponse>> responses = new TreeMap<>();
+    long self = context.options().memberId();
+    responses.put(self, own);
+    Membership membership = members.membership();
+    for (Member member : membership.members()) {
+      if (member.id() != self) {
+        responses.put(
+            member.id(),
+            calls
+                .ask(member.id(), request, timeoutNanos)
+                .exceptionally(_ -> new PeerResponse.NotNow())
+                .toCompletableFuture());
+      }
+    }
+    List<Long> learners = membership.learners().stream().map(Member::id).toList();
+    List<Long> voters = responses.keySet().stream().filter(id -> !learners.contains(id)).toList();
+    return CompletableFuture.allOf(responses.values().toArray(CompletableFuture[]::new))
+        .thenApply(_ -> {
+          Map<Long, Integer> known = new TreeMap<>();
+          responses.forEach((member, response) -> {
+            if (response.join() instanceof CompactionHash(int hash, long compactRevision)
+                && compactRevision == floor) {
+              known.put(member, hash);
+            }
+          });
+          return new MemberHashes(List.copyOf(responses.keySet()), voters, known);
+        });
+  }
+
+  /**
+   * Logs that the hashes differ. If {@code raisesAlarms} is true, also raises an alarm for each
+   * member at fault.
+   */
+  private void report(long revision, MemberHashes hashes, boolean raisesAlarms) {
+    List<Long> atFault = hashes.atFault();
+    boolean isUnknown = atFault.equals(List.of(MemberHashes.UNKNOWN_MEMBER));
+    Map<String, String> shown = new TreeMap<>();
+    hashes
+        .known()
+        .forEach(
+            (member, hash) -> shown.put(Long.toHexString(member), Integer.toUnsignedString(hash)));
+    if (atFault.isEmpty()) {
+      context
+          .log()
+          .error(
+              "members have different data, but too few voters have sent a hash to show which"
+                  + " member is at fault; the comparison will be repeated. Start the voters that"
+                  + " are down, or compare the members with 'etcdctl endpoint hashkv'",
+              field("revision", revision),
+              field("hashes", shown.toString()));
+      return;
+    }
+    context
+        .log()
+        .error(
+            isUnknown
+                ? "members have different data, and no majority agrees, so no member is"
+                    + " rebuilt; compare the members with 'etcdctl endpoint hashkv', decide"
+                    + " which data to keep, and remove all other members before you add any. With a"
+                    + " shared log, use --force-new-cluster and a new schema instead"
+                : "members have different data; each member that differs from the majority"
+                    + " will rebuild its storage engine. If a member fails to rebuild, remove"
+                    + " it and add it again with an empty directory",
+            field("revision", revision),
+            field("hashes", shown.toString()),
+            field(
+                "members-at-fault",
+                isUnknown
+                    ? "unknown"
+                    : atFault.stream().map(Long::toHexString).toList().toString()));
+    if (raisesAlarms) {
+      for (long member : atFault) {
+        // A failed proposal is not retried. The alarm is proposed again if a mismatch is found at a
+        // later revision.
+        var _ =
+            context
+                .proposer()
+                .propose(
+                    new Command.AlarmCommand(
+                        Alarm.Action.ACTIVATE, new Alarm(member, Alarm.Kind.CORRUPT)));
+      }
+    }
+  }
+
+  /** Makes a member of the majority replace the snapshot in a shared log. */
+  private void protectSnapshot(MemberHashes hashes) {
+    List<Long> atFault = hashes.atFault();
+    long term = context.memberStatus().leadership().term();
+    if (atFault.contains(context.options().memberId())) {
+      long successor =
+          hashes.voters().stream()
+              .filter(voter -> hashes.known().containsKey(voter) && !atFault.contains(voter))
+              .findFirst()
+              .orElseThrow();
+      // A rebuild transfers leadership anyway. The next comparison repeats a failed transfer.
+      var _ =
+          damage
+              .canRebuild()
+              .thenAccept(rebuilds -> {
+                if (!rebuilds) {
+                  // An operator may replace this member before the successor compares.
+                  var _ =
+                      context
+                          .consensus()
+                          .transferLeadership(successor)
+                          .thenCompose(_ -> context.consensus().distrustSnapshot());
+                }
+              });
+    } else if (!atFault.isEmpty()
+        && !atFault.contains(MemberHashes.UNKNOWN_MEMBER)
+        && term != distrustedTerm) {
+      distrustedTerm = term;
+      var _ = context.consensus().distrustSnapshot();
+    }
+  }
+
+  /** Tells each member whose hash differs from the majority's to rebuild its engine. */
+  private void contradict(long revision, MemberHashes hashes) {
+    if (!context.consensus().needsMajority()) {
+      context.background().execute(() -> protectSnapshot(hashes));
+    }
+    for (long member : hashes.atFault()) {
+      if (member == context.options().memberId()) {
+        damage.contradicted(revision);
+      } else if (member != MemberHashes.UNKNOWN_MEMBER) {
+        // If this request fails, the next comparison that finds the difference sends the request
+        // again.
+        var _ = calls.ask(member, new PeerRequest.Contradicted(revision), RESPONSE_NANOS_MAX);
+      }
+    }
+  }
+
+  /**
+   * Repeated comparisons of the same data. Each member is reported once, so an alarm is not raised
+   * again after an operator disarms it.
+   */
+  @OnLane("owner")
+  final class Case {
+    private final boolean raisesAlarms;
+    private final Set<Long> reportedMembers = new TreeSet<>();
+    private boolean isReported;
+
+    private Case(boolean raisesAlarms) {
+      this.raisesAlarms = raisesAlarms;
+    }
+
+    /** Acts on hashes that differ. Returns whether there was anything new to report. */
+    boolean judge(long revision, MemberHashes hashes) {
+      boolean isNew = reportedMembers.addAll(hashes.atFault()) || !isReported;
+      isReported = true;
+      if (isNew) {
+        report(revision, hashes, raisesAlarms);
+      }
+      contradict(revision, hashes);
+      return isNew;
+    }
+  }
+}

@@ -1,0 +1,253 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.maintenance;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.kernel.cluster.MemberRegistry;
+import io.cairn.kernel.peer.PeerCalls;
+import io.cairn.kernel.peer.PeerRequest;
+import io.cairn.kernel.peer.PeerResponse;
+import io.cairn.kernel.records.RevisionKey;
+import io.cairn.kernel.request.ServiceContext;
+import io.cairn.kernel.state.State;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
+import io.cairn.spi.metrics.MetricSink;
+import io.cairn.spi.metrics.MetricSource;
+import io.cairn.spi.store.Member;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the stored history of all members, one window of revisions at a time (decision 064).
+ *
+ * <p>A pass goes from the oldest record to the revision at which it began. The next pass follows
+ * after a compaction, or after an hour. During a long pass, each step also compares the records
+ * that are new since the previous step, so that a wrong write is found soon. A window that differs
+ * is compared until it is equal.
+ *
+ * <p>The leader tells the others how far it has come, so that a successor continues the pass.
+ */
+@OnLane("background")
+public final class WindowComparison implements MetricSource {
+  private static final long WINDOW_BYTES = 64 << 20;
+  private static final long WINDOW_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+  private static final long PASS_INTERVAL_NANOS = TimeUnit.HOURS.toNanos(1);
+
+  /** After this many attempts at a window, the pass goes on without the members that are silent. */
+  private static final int ATTEMPTS_MAX = 3;
+
+  private static final RevisionKey OLDEST = new RevisionKey(0, 0, false);
+
+  private final ServiceContext context;
+  private final MaintenanceFacade maintenance;
+  private final MemberRegistry members;
+  private final PeerCalls calls;
+  private final HashVote vote;
+
+  private boolean isComparing;
+  private @Nullable Pass pass;
+  private long nextPassNanos;
+  private long passCompactRevision;
+  private Set<Long> reportedMissing = new TreeSet<>();
+
+  // When the last pass ended that found all members equal, or 0. Any thread may raise or read it.
+  private final AtomicLong equalMillis = new AtomicLong();
+
+  WindowComparison(
+      ServiceContext context,
+      MaintenanceFacade maintenance,
+      MemberRegistry members,
+      PeerCalls calls,
+      HashVote vote) {
+    this.context = context;
+    this.maintenance = maintenance;
+    this.members = members;
+    this.calls = calls;
+    this.vote = vote;
+    this.nextPassNanos = context.time().nanos();
+  }
+
+  /** Responds with this member's hash of a window. */
+  @OnLane("any")
+  public CompletionStage<PeerResponse> serve(PeerRequest.WindowHash window) {
+    return maintenance.hashWindow(window).thenApply(result -> response(window, result));
+  }
+
+  /** Adopts the leader's progress. */
+  @OnLane("any")
+  public CompletionStage<PeerResponse> serve(PeerRequest.Compared progress) {
+    equalMillis.accumulateAndGet(progress.equalMillis(), Math::max);
+    context
+        .background()
+        .execute(() ->
+            pass =
+                progress.lastRevision() == 0
+                    ? null
+                    : new Pass(progress.next(), progress.lastRevision()));
+    return CompletableFuture.completedFuture(new PeerResponse.NotNow());
+  }
+
+  @Override
+  @OnLane("any")
+  public void collect(MetricSink sink) {
+    MetricSink.Values equal =
+        sink.gauge(
+            "cairn_members_equal_timestamp_seconds",
+            "When the whole store was last found equal on all members; 0 if unknown.");
+    if (hasPeers()) {
+      equal.add(TimeUnit.MILLISECONDS.toSeconds(equalMillis.get()));
+    }
+  }
+
+  /** Compares at most two windows, if this member leads. */
+  void step() {
+    if (isComparing || !hasPeers() || !context.memberStatus().leadership().self()) {
+      return;
+    }
+    State state = context.statePublisher().state();
+    long now = context.time().nanos();
+    if (pass == null
+        && (state.compactRevision() != passCompactRevision || now - nextPassNanos >= 0)) {
+      pass = new Pass(OLDEST, state.revision());
+      passCompactRevision = state.compactRevision();
+      nextPassNanos = now + Scale.nanos(PASS_INTERVAL_NANOS);
+    }
+    Pass current = pass;
+    if (current == null) {
+      announce();
+      return;
+    }
+    isComparing = true;
+    // This member's own hash fails if a compaction overtakes it, and EngineScans logs a failed
+    // read.
+    // The next step repeats the window.
+    var _ =
+        current
+            .compareNewRecords()
+            .thenCompose(_ -> current.compareNextWindow())
+            .whenCompleteAsync(
+                (_, _) -> {
+                  isComparing = false;
+                  announce();
+                },
+                context.background()::execute);
+  }
+
+  private boolean hasPeers() {
+    return members.membership().members().size() > 1;
+  }
+
+  /** Runs {@code judge} on the lane, with the members' hashes and this member's own result. */
+  private CompletableFuture<Void> compare(
+      RevisionKey from, long lastRevision, BiConsumer<MemberHashes, WindowHash.Result> judge) {
+    long floor = context.statePublisher().state().compactRevision();
+    var window = new PeerRequest.WindowHash(floor, from, lastRevision, Scale.bytes(WINDOW_BYTES));
+    CompletableFuture<WindowHash.Result> own = maintenance.hashWindow(window);
+    return vote.ask(
+            own.thenApply(result -> response(window, result)), floor, window, WINDOW_NANOS_MAX)
+        .thenAcceptBothAsync(own, judge, context.background()::execute);
+  }
+
+  private static PeerResponse response(PeerRequest.WindowHash window, WindowHash.Result result) {
+    return new PeerResponse.CompactionHash(result.hash(), window.compactRevision());
+  }
+
+  private void announce() {
+    PeerRequest progress =
+        pass != null && pass.missing.isEmpty()
+            ? new PeerRequest.Compared(pass.next, pass.lastRevision, equalMillis.get())
+            : new PeerRequest.Compared(OLDEST, 0, equalMillis.get());
+    for (Member member : members.membership().members()) {
+      if (member.id() != context.options().memberId()) {
+        // The next step makes up for a lost message.
+        var _ = calls.ask(member.id(), progress, HashVote.RESPONSE_NANOS_MAX);
+      }
+    }
+  }
+
+  private void finish(Set<Long> missing) {
+    pass = null;
+    if (missing.isEmpty()) {
+      equalMillis.set(context.time().wallMillis());
+    } else {
+      nextPassNanos = context.time().nanos();
+      if (!missing.equals(reportedMissing)) {
+        context
+            .log()
+            .warn(
+                "the data of some members could not be compared; the comparison will be repeated."
+                    + " Check that these members are running, and finish any upgrade",
+                field("member-ids", missing.stream().map(Long::toHexString).toList()));
+      }
+    }
+    reportedMissing = missing;
+  }
+
+  /** One pass over the records up to a revision. */
+  private final class Pass {
+    private final long lastRevision;
+
+    /** The members that were left out of a window. */
+    private final Set<Long> missing = new TreeSet<>();
+
+    private RevisionKey next;
+    private int attempts;
+    private HashVote.Case ofNext = vote.newCase();
+
+    /** The records after this revision are new. */
+    private long seenRevision = context.statePublisher().state().revision();
+
+    private HashVote.Case ofNew = vote.newCase();
+
+    Pass(RevisionKey next, long lastRevision) {
+      this.next = next;
+      this.lastRevision = lastRevision;
+    }
+
+    /** What exceeds one window is left to the next pass. */
+    CompletableFuture<Void> compareNewRecords() {
+      long revision = context.statePublisher().state().revision();
+      if (revision == seenRevision) {
+        return CompletableFuture.completedFuture(null);
+      }
+      return compare(
+          new RevisionKey(seenRevision + 1, 0, false),
+          revision,
+          (hashes, _) -> {
+            if (hashes.differ()) {
+              ofNew.judge(revision, hashes);
+            } else {
+              seenRevision = revision;
+              ofNew = vote.newCase();
+            }
+          });
+    }
+
+    CompletableFuture<Void> compareNextWindow() {
+      return compare(
+          next,
+          lastRevision,
+          (hashes, own) -> {
+            if (hashes.differ()) {
+              ofNext.judge(lastRevision, hashes);
+            } else if (missing.containsAll(hashes.missing()) || ++attempts == ATTEMPTS_MAX) {
+              missing.addAll(hashes.missing());
+              attempts = 0;
+              ofNext = vote.newCase();
+              if (own.next() == null) {
+                finish(missing);
+              } else {
+                next = own.next();
+              }
+            }
+          });
+    }
+  }
+}
