@@ -109,6 +109,15 @@ final class BatchWriter {
     return checksum;
   }
 
+  /** Extends the bytes to write beyond the finished batch. The next batch overwrites them. */
+  void appendZeros(byte[] zeros, int length) {
+    buffer.position(buffer.limit()).limit(buffer.capacity());
+    if (buffer.remaining() < length) {
+      grow(length);
+    }
+    buffer.put(zeros, 0, length).flip();
+  }
+
   /** Returns the bytes to write. Call {@link #finish} first. */
   ByteBuffer buffer() {
     return buffer;

@@ -14,7 +14,6 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Scale;
 import io.cairn.spi.store.Bytes;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -242,12 +241,22 @@ public final class Wal implements AutoCloseable {
     batchOpen = false;
     Segment segment = current();
     chain = writer.finish(segment.salt(), batchOffset, durable, commit, chain);
-    ByteBuffer bytes = writer.buffer();
-    int length = bytes.remaining();
-    segment.file().write(offset, bytes);
+    int length = writer.buffer().remaining();
+    writer.appendZeros(PADDING, restOfNewPage(offset + length));
+    segment.file().write(offset, writer.buffer());
     offset += length;
     writtenBytes.add(length);
     unsynced = true;
+  }
+
+  /**
+   * Returns what is left of the page in which a write ends, if no earlier write has reached that
+   * page. The system would read an uncached page from the disk in order to change a part of it.
+   */
+  private int restOfNewPage(long end) {
+    int page = Scale.bytes(PAGE_BYTES);
+    long pageEnd = Math.ceilDiv(end, page) * page;
+    return pageEnd - page < offset ? 0 : (int) (pageEnd - end);
   }
 
   /** Writes the buffer and makes it durable. */

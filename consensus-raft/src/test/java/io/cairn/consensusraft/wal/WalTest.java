@@ -525,6 +525,36 @@ final class WalTest {
     }
   }
 
+  /** The system would first read a page that a write covers only in part. */
+  @Test
+  void firstWriteToAPageCoversAllOfIt() throws IOException {
+    int page = 4096;
+    try (Wal wal = open(0)) {
+      append(wal, 7, 1, 1);
+      wal.sync();
+      String path =
+          disk.paths().stream()
+              .filter(name -> name.endsWith(".wal"))
+              .sorted()
+              .findFirst()
+              .orElseThrow();
+      int next = (int) Math.ceilDiv(wal.writtenBytes(), page) * page;
+      byte[] stale = new byte[page];
+      Arrays.fill(stale, (byte) 1);
+      try (DiskFile file = disk.open(path)) {
+        file.write(next, ByteBuffer.wrap(stale));
+      }
+
+      while (wal.writtenBytes() <= next) {
+        append(wal, 7, 1, wal.lastIndex() + 1);
+        wal.sync();
+      }
+
+      assertThat(Arrays.copyOfRange(disk.content(path), (int) wal.writtenBytes(), next + page))
+          .containsOnly(0);
+    }
+  }
+
   @Test
   void logOfAnotherMemberIsRefused() throws IOException {
     try (Wal wal = open(0)) {
