@@ -1,80 +1,76 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.index;
 
+import io.cairn.kernel.records.RevisionKey;
 import io.cairn.spi.environment.OnLane;
-import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the revisions that changed any key in a range, by reading the history of each key. The
- * search gives up if the range has too many keys and records. The caller can then scan all
- * revisions instead.
+ * Finds the oldest changes of the keys in a range, by reading the history of each key. The search
+ * gives up if the range has too many keys and records. The caller can then scan all revisions
+ * instead.
  */
 @OnLane("owner")
-final class ChangedRevisions {
-  private final PageSlab slab;
-  private final long from;
-  private final long to;
-  private final int stepsMax;
-  private int steps;
-  private long[] found = new long[16];
-  private int count;
+final class ChangedRecords {
+  private static final Comparator<RevisionKey> ORDER =
+      Comparator.comparingLong(RevisionKey::main).thenComparingInt(RevisionKey::sub);
 
-  ChangedRevisions(PageSlab slab, long from, long to, int stepsMax) {
+  private final PageSlab slab;
+  private final RevisionKey from;
+  private final long to;
+  private final int limit;
+  private final PriorityQueue<RevisionKey> newestFirst = new PriorityQueue<>(ORDER.reversed());
+  private long stepsLeft;
+
+  ChangedRecords(PageSlab slab, RevisionKey from, long to, int limit, long stepsMax) {
     this.slab = slab;
     this.from = from;
     this.to = to;
-    this.stepsMax = stepsMax;
+    this.limit = limit;
+    this.stepsLeft = stepsMax;
   }
 
-  /**
-   * Returns the revisions in ascending order, without duplicates; null if there are too many keys
-   * and records.
-   */
-  long @Nullable [] of(IndexCursor keys) {
-    while (keys.nextRow()) {
-      if (++steps > stepsMax || !addChanges(keys)) {
-        return null;
+  /** Returns the records in ascending order; null if there are too many keys and records. */
+  @Nullable List<RevisionKey> of(IndexCursor keys) {
+    while (stepsLeft >= 0 && keys.nextRow()) {
+      stepsLeft--;
+      if (keys.newestChange() >= from.main()) {
+        addChanges(keys);
       }
     }
-    Arrays.sort(found, 0, count);
-    int distinct = 0;
-    for (int i = 0; i < count; i++) {
-      if (distinct == 0 || found[i] != found[distinct - 1]) {
-        found[distinct++] = found[i];
-      }
-    }
-    return Arrays.copyOf(found, distinct);
+    return stepsLeft < 0 ? null : newestFirst.stream().sorted(ORDER).toList();
   }
 
-  private boolean addChanges(IndexCursor key) {
-    long newest = key.newestChange();
-    if (newest < from) {
-      return true;
-    }
-    if (newest <= to) {
-      add(newest);
-    }
+  private void addChanges(IndexCursor key) {
+    add(key.newestRecord());
     DeletedPut put = key.deletedPut();
-    if (put != null && put.record().modRevision() >= from && put.record().modRevision() <= to) {
-      add(put.record().modRevision());
-      return ++steps <= stepsMax;
+    if (put != null) {
+      add(new RevisionKey(put.record().modRevision(), put.record().sub(), false));
     }
-    int id = HistoryPages.seek(slab, key.history(), to);
-    while (id != 0 && HistoryPages.main(slab, id) >= from) {
-      if (++steps > stepsMax) {
-        return false;
-      }
-      add(HistoryPages.main(slab, id));
+    int id = HistoryPages.seek(slab, key.history(), lastWanted());
+    while (id != 0 && HistoryPages.main(slab, id) >= from.main() && --stepsLeft >= 0) {
+      add(
+          new RevisionKey(
+              HistoryPages.main(slab, id),
+              HistoryPages.sub(slab, id),
+              HistoryPages.version(slab, id) == 0));
       id = HistoryPages.link(slab, id);
     }
-    return true;
   }
 
-  private void add(long revision) {
-    if (count == found.length) {
-      found = Arrays.copyOf(found, 2 * count);
+  private void add(RevisionKey record) {
+    if (record.main() <= lastWanted() && ORDER.compare(record, from) >= 0) {
+      newestFirst.add(record);
+      if (newestFirst.size() > limit) {
+        newestFirst.remove();
+      }
     }
-    found[count++] = revision;
+  }
+
+  private long lastWanted() {
+    return newestFirst.size() < limit ? to : newestFirst.element().main();
   }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.index;
 
+import io.cairn.kernel.records.RevisionKey;
 import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
@@ -116,6 +117,13 @@ public final class IndexCursor {
   /** Returns the revision at which the current key was last put or deleted. */
   long newestChange() {
     return Page.mod(memory, base, Page.row(memory, base, index));
+  }
+
+  /** Returns the record of the current key's last put or deletion. */
+  RevisionKey newestRecord() {
+    long row = Page.row(memory, base, index);
+    return new RevisionKey(
+        newestChange(), Page.sub(memory, base, row), Page.version(memory, base, row) == 0);
   }
 
   /** Returns the chain in {@link HistoryPages} that holds the current key's older changes. */

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.index;
 
+import io.cairn.kernel.records.RevisionKey;
 import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,10 +22,13 @@ public final class IndexView implements IndexReader, AutoCloseable {
 
   private final PageSlab slab;
   private final IndexRoot root;
+  private final PastCounts pastCounts;
   private final ReaderSlots.Block block;
   private final int slot;
 
-  IndexView(PageSlab slab, IndexRoot root, ReaderSlots.Block block, int slot) {
+  IndexView(
+      PageSlab slab, IndexRoot root, PastCounts pastCounts, ReaderSlots.Block block, int slot) {
+    this.pastCounts = pastCounts;
     this.slab = slab;
     this.root = root;
     this.block = block;
@@ -50,12 +55,7 @@ public final class IndexView implements IndexReader, AutoCloseable {
     if (revision >= root.revision()) {
       return Tree.count(slab, root.page(), range);
     }
-    IndexCursor cursor = scan(range, revision);
-    long count = 0;
-    while (cursor.next()) {
-      count++;
-    }
-    return count;
+    return pastCounts.count(this, range, revision);
   }
 
   /**
@@ -78,15 +78,16 @@ public final class IndexView implements IndexReader, AutoCloseable {
   }
 
   /**
-   * Returns the revisions that put or deleted a key in {@code range}, in ascending order. Only the
-   * revisions {@code from} through {@code to} are considered. Revisions below the compact revision
-   * may be missing.
+   * Returns the first {@code limit} records that put or deleted a key in {@code range}, from the
+   * record {@code from} through the revision {@code to}. Records up to the compact revision may be
+   * missing.
    *
    * @param stepsMax how many keys and changes may be visited
    * @return null if more than {@code stepsMax} would have to be visited
    */
-  public long @Nullable [] changes(KeyRange range, long from, long to, int stepsMax) {
-    return new ChangedRevisions(slab, from, to, stepsMax)
+  public @Nullable List<RevisionKey> changes(
+      KeyRange range, RevisionKey from, long to, int limit, long stepsMax) {
+    return new ChangedRecords(slab, from, to, limit, stepsMax)
         .of(new IndexCursor(slab, root.page(), range, LATEST));
   }
 

@@ -59,12 +59,7 @@ public final class IndexWriter implements IndexReader {
     if (revision >= newest) {
       return Tree.count(slab, editor.root(), range);
     }
-    IndexCursor cursor = scan(range, revision);
-    long count = 0;
-    while (cursor.next()) {
-      count++;
-    }
-    return count;
+    return PastCounts.scan(this, range, revision);
   }
 
   @Override

@@ -27,6 +27,7 @@ public final class KeyIndex implements AutoCloseable {
   private final TreeEditor editor = new TreeEditor(slab, reclamation);
   private final LeasedKeys leased = new LeasedKeys(slab, reclamation, this::isMemoryShort);
   private final HistoryPages history = new HistoryPages(slab, reclamation::retire);
+  private final PastCounts pastCounts = new PastCounts(PastCounts::scan);
   private final IndexWriter writer = new IndexWriter(this, slab, editor, leased, history);
 
   /** The newest published state. Written by the writer, read by all. */
@@ -131,7 +132,7 @@ public final class KeyIndex implements AutoCloseable {
         continue;
       }
       if (reclamation.mayRead(root.epoch())) {
-        return new IndexView(slab, root, block, slot);
+        return new IndexView(slab, root, pastCounts, block, slot);
       }
       block.release(slot);
       return null;

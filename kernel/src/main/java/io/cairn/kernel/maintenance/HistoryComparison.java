@@ -191,8 +191,22 @@ public final class HistoryComparison {
         .thenCompose(hash -> {
           Outcome own = new Outcome(hash.hash(), hash.compactRevision(), hash.hashRevision());
           return ask(own, new PeerRequest.ContentHash(own.hashRevision()), CONTENT_NANOS_MAX)
-              .thenApply(known -> new Content(own, known));
+              .thenApply(known -> new Content(own, warnIfIncomplete(known)));
         });
+  }
+
+  /** A large store may take longer to hash than a member is given, and silence is no agreement. */
+  private MemberHashes warnIfIncomplete(MemberHashes known) {
+    if (!known.isComplete()) {
+      context
+          .log()
+          .warn(
+              "some members were left out of the comparison of all data, because they are down,"
+                  + " have compacted meanwhile, or need more than five minutes; check"
+                  + " cairn_members_equal_timestamp_seconds",
+              field("member-ids", known.missing().stream().map(Long::toHexString).toList()));
+    }
+    return known;
   }
 
   /**

@@ -20,7 +20,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -57,8 +56,8 @@ public final class WindowComparison implements MetricSource {
   private long passCompactRevision;
   private Set<Long> reportedMissing = new TreeSet<>();
 
-  // When the last pass ended that found all members equal, or 0. Any thread may raise or read it.
-  private final AtomicLong equalMillis = new AtomicLong();
+  // When a pass last found all members equal, or 0. The lane writes it, and metrics read it.
+  private volatile long equalMillis;
 
   WindowComparison(
       ServiceContext context,
@@ -83,14 +82,7 @@ public final class WindowComparison implements MetricSource {
   /** Adopts the leader's progress. */
   @OnLane("any")
   public CompletionStage<PeerResponse> serve(PeerRequest.Compared progress) {
-    equalMillis.accumulateAndGet(progress.equalMillis(), Math::max);
-    context
-        .background()
-        .execute(() ->
-            pass =
-                progress.lastRevision() == 0
-                    ? null
-                    : new Pass(progress.next(), progress.lastRevision()));
+    context.background().execute(() -> adopt(progress));
     return CompletableFuture.completedFuture(new PeerResponse.NotNow());
   }
 
@@ -102,7 +94,7 @@ public final class WindowComparison implements MetricSource {
             "cairn_members_equal_timestamp_seconds",
             "When the whole store was last found equal on all members; 0 if unknown.");
     if (hasPeers()) {
-      equal.add(TimeUnit.MILLISECONDS.toSeconds(equalMillis.get()));
+      equal.add(TimeUnit.MILLISECONDS.toSeconds(equalMillis));
     }
   }
 
@@ -116,8 +108,7 @@ public final class WindowComparison implements MetricSource {
     if (pass == null
         && (state.compactRevision() != passCompactRevision || now - nextPassNanos >= 0)) {
       pass = new Pass(OLDEST, state.revision());
-      passCompactRevision = state.compactRevision();
-      nextPassNanos = now + Scale.nanos(PASS_INTERVAL_NANOS);
+      postponeNextPass();
     }
     Pass current = pass;
     if (current == null) {
@@ -138,6 +129,19 @@ public final class WindowComparison implements MetricSource {
                   announce();
                 },
                 context.background()::execute);
+  }
+
+  private void adopt(PeerRequest.Compared progress) {
+    pass = progress.lastRevision() == 0 ? null : new Pass(progress.next(), progress.lastRevision());
+    if (progress.equalMillis() != 0 && progress.equalMillis() != equalMillis) {
+      equalMillis = progress.equalMillis();
+      postponeNextPass();
+    }
+  }
+
+  private void postponeNextPass() {
+    passCompactRevision = context.statePublisher().state().compactRevision();
+    nextPassNanos = context.time().nanos() + Scale.nanos(PASS_INTERVAL_NANOS);
   }
 
   private boolean hasPeers() {
@@ -162,8 +166,8 @@ public final class WindowComparison implements MetricSource {
   private void announce() {
     PeerRequest progress =
         pass != null && pass.missing.isEmpty()
-            ? new PeerRequest.Compared(pass.next, pass.lastRevision, equalMillis.get())
-            : new PeerRequest.Compared(OLDEST, 0, equalMillis.get());
+            ? new PeerRequest.Compared(pass.next, pass.lastRevision, equalMillis)
+            : new PeerRequest.Compared(OLDEST, 0, equalMillis);
     for (Member member : members.membership().members()) {
       if (member.id() != context.options().memberId()) {
         // The next step makes up for a lost message.
@@ -175,7 +179,7 @@ public final class WindowComparison implements MetricSource {
   private void finish(Set<Long> missing) {
     pass = null;
     if (missing.isEmpty()) {
-      equalMillis.set(context.time().wallMillis());
+      equalMillis = context.time().wallMillis();
     } else {
       nextPassNanos = context.time().nanos();
       if (!missing.equals(reportedMissing)) {

@@ -72,9 +72,8 @@ final class WindowHash implements EngineScan<WindowHash.Result> {
         read += RECORD_BYTES + record.length();
         hasher.add(key, record, index);
         if (hasher.bytes() + RECORD_BYTES * hasher.records() >= window.bytes()) {
-          RevisionKey last = RevisionKey.parse(key);
-          return new Progress.Done<>(
-              new Result(hasher.hash(), new RevisionKey(last.main(), last.sub() + 1, false)));
+
+          return new Progress.Done<>(new Result(hasher.hash(), RevisionKey.parse(key).next()));
         }
       }
       return new Progress.More<>();

@@ -34,6 +34,11 @@ public record RevisionKey(long main, int sub, boolean tombstone) {
     return tombstone ? TOMBSTONE_LENGTH : LENGTH;
   }
 
+  /** The position at which a scan continues after this record. */
+  public RevisionKey next() {
+    return new RevisionKey(main, sub + 1, false);
+  }
+
   /** The key's bytes. */
   public Bytes encode() {
     return encode(main, sub, tombstone);

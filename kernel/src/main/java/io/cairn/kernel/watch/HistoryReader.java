@@ -4,11 +4,10 @@ package io.cairn.kernel.watch;
 import io.cairn.kernel.records.EventRuns;
 import io.cairn.kernel.records.RecentCursor;
 import io.cairn.kernel.records.RecentView;
+import io.cairn.kernel.records.RevisionKey;
 import io.cairn.kernel.state.FlushedEngine;
 import io.cairn.kernel.state.StatePublisher;
-import io.cairn.kernel.state.StateView;
 import io.cairn.kernel.watch.BatchBuilder.Step;
-import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Reason;
@@ -22,15 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 final class HistoryReader {
-  /**
-   * The estimated cost of looking up one revision, relative to reading one record sequentially. The
-   * actual ratio is 5 to 25, depending on the engine.
-   */
-  private static final int RECORDS_PER_CHOICE = 16;
-
-  /** The maximum number of keys and changes to visit in the key index for one response. */
-  private static final int INDEX_STEPS_MAX = 4096;
-
   private final StatePublisher statePublisher;
   private final FlushedEngine flushed;
 
@@ -121,8 +111,7 @@ final class HistoryReader {
       watchBatch = fill(new RecentEvents(cursor), to, builder);
     } else {
       long last = Math.min(to, view.firstRevision() - 1);
-      try (StoredEvents events =
-          stored(watcher, from, fromSub, last, Scale.count(INDEX_STEPS_MAX))) {
+      try (StoredEvents events = stored(watcher, from, fromSub, last)) {
         // A compaction publishes its revision before it deletes records. So if the compact revision
         // is still at or below `from`, the view has all the required records.
         long compactRevision = compactRevision();
@@ -172,12 +161,7 @@ final class HistoryReader {
       try (EventCursor events =
           recent != null
               ? new RecentEvents(recent)
-              : stored(
-                  span.watcher(),
-                  at,
-                  at == span.from() ? span.fromSub() : 0,
-                  last,
-                  Integer.MAX_VALUE)) {
+              : stored(span.watcher(), at, at == span.from() ? span.fromSub() : 0, last)) {
         for (;
             events.isOn() && events.main() <= last && !span.endsBefore(events);
             events.advance()) {
@@ -197,23 +181,10 @@ final class HistoryReader {
    *
    * @param fromSub how many changes of the first revision are skipped. A large revision is read in
    *     many parts, each of which begins where the previous one ended
-   * @param stepsMax how many keys and changes may be visited in the index
    */
-  private StoredEvents stored(Watcher watcher, long from, int fromSub, long to, int stepsMax) {
-    int worthwhile = (int) Math.min(stepsMax, (to - from) / RECORDS_PER_CHOICE);
-    long[] revisions = null;
-    if (worthwhile > 0 && !watcher.watchesEverything) {
-      try (StateView view = StateView.pin(statePublisher)) {
-        revisions = view.keys().changes(watcher.range, from, to, worthwhile);
-      }
-    }
-    if (revisions == null) {
-      return new StoredEvents(flushed.engine(), from, fromSub, to);
-    }
-    // If no revision has events in the watched key range, read revision `to` anyway. The extra read
-    // is harmless, and avoids a special case for an empty list.
-    long[] chosen = revisions.length == 0 ? new long[] {to} : revisions;
-    return new StoredEvents(flushed.engine(), chosen, chosen[0] == from ? fromSub : 0);
+  private StoredEvents stored(Watcher watcher, long from, int fromSub, long to) {
+    return new StoredEvents(
+        flushed.engine(), statePublisher, watcher.range, new RevisionKey(from, fromSub, false), to);
   }
 
   private static @Nullable WatchBatch fill(EventCursor events, long to, BatchBuilder builder) {

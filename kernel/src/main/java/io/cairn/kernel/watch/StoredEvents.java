@@ -3,71 +3,92 @@ package io.cairn.kernel.watch;
 
 import io.cairn.kernel.records.RecordFormat;
 import io.cairn.kernel.records.RevisionKey;
+import io.cairn.kernel.state.StatePublisher;
+import io.cairn.kernel.state.StateView;
 import io.cairn.kernel.state.Tables;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValue;
 import io.cairn.spi.store.KeyValueFormat;
+import java.util.ArrayDeque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** Reads events from the records of an engine. May block. */
+/**
+ * Reads the events of a key range from the records of an engine. May block.
+ *
+ * <p>A scan also passes the events of other keys. If these outweigh the wanted ones, the cursor
+ * asks the key index for the next wanted records, and reads only those. Watchers of different
+ * ranges thus do not read each other's values. The search in the index may cost about as much as
+ * the scan has wasted, so a range with very many keys loses little by it.
+ */
 @OnLane("owner")
 final class StoredEvents implements EventCursor {
   private static final RecordFormat FORMAT = new RecordFormat(Tables.REVISIONS);
 
+  // Costs, as the number of bytes that a scan reads in the same time.
+  private static final int RECORD_COST = 256;
+  private static final int LOOKUP_COST = 4096;
+  private static final int INDEX_STEP_COST = 16;
+  private static final int WASTE_MIN = 64 << 10;
+
+  /** Before any scan, the index is tried for a range with very few keys and changes. */
+  private static final int FIRST_STEPS_MAX = 4096;
+
+  private static final int CHOSEN_MAX = 1024;
+
+  private final StatePublisher statePublisher;
   private final StorageView view;
-  private Cursor records;
+  private final KeyRange range;
+  private final long to;
+  private final ArrayDeque<RevisionKey> chosen = new ArrayDeque<>();
 
-  /**
-   * The revisions to read; empty if the cursor reads a contiguous range instead. The field {@code
-   * begun} is the index of the next revision in this array.
-   */
-  private final long[] chosen;
+  /** Whether the range has no events after those that were chosen. */
+  private boolean isAllChosen;
 
-  private int begun;
+  private @Nullable Cursor scan;
+  private RevisionKey unread;
+
+  /** What the scan has cost beyond looking up the wanted records. */
+  private long waste;
+
+  private long wasteMax = Scale.bytes(WASTE_MIN);
+
   private boolean on;
   private RevisionKey place = new RevisionKey(0, 0, false);
   private KeyValue record = new KeyValue(Bytes.EMPTY, 0, 0, 0, Bytes.EMPTY, 0);
   private Bytes keyValue = Bytes.EMPTY;
 
-  /**
-   * Opens a cursor over the events of the revisions {@code from} to {@code to}, both inclusive. The
-   * cursor starts in revision {@code from}, after skipping {@code fromSub} changes.
-   */
-  StoredEvents(StorageEngine engine, long from, int fromSub, long to) {
+  /** Opens a cursor from the record {@code from} through the revision {@code to}. */
+  StoredEvents(
+      StorageEngine engine,
+      StatePublisher statePublisher,
+      KeyRange range,
+      RevisionKey from,
+      long to) {
+    this.statePublisher = statePublisher;
     this.view = engine.view();
-    this.records = scan(from, fromSub, to);
-    this.chosen = new long[0];
-    goToFirst();
-  }
-
-  /**
-   * Opens a cursor over the events of {@code revisions}, which must be nonempty and ascending. The
-   * cursor starts in the first revision, after skipping {@code fromSub} changes.
-   */
-  StoredEvents(StorageEngine engine, long[] revisions, int fromSub) {
-    this.view = engine.view();
-    this.records = scan(revisions[0], fromSub, revisions[0]);
-    this.chosen = revisions;
-    this.begun = 1;
-    goToFirst();
-  }
-
-  private void goToFirst() {
+    this.range = range;
+    this.unread = from;
+    this.to = to;
     try {
+      if (!range.equals(KeyRange.ALL)) {
+        choose(
+            Math.min(
+                Scale.count(FIRST_STEPS_MAX), (to - from.main()) / (LOOKUP_COST / RECORD_COST)));
+      }
       advance();
     } catch (RuntimeException damaged) {
       // Close the view before throwing, because an open view keeps the engine from reusing space.
       close();
       throw damaged;
     }
-  }
-
-  private Cursor scan(long from, int fromSub, long to) {
-    return view.scan(
-        Tables.REVISIONS, RevisionKey.encode(from, fromSub, false), RevisionKey.firstOf(to + 1));
   }
 
   @Override
@@ -77,21 +98,72 @@ final class StoredEvents implements EventCursor {
 
   @Override
   public void advance() {
-    on = records.next();
-    while (!on && begun < chosen.length) {
-      records.close();
-      records = scan(chosen[begun], 0, chosen[begun]);
-      begun++;
-      on = records.next();
+    if (waste >= wasteMax && !choose(waste / INDEX_STEP_COST)) {
+      wasteMax = 2 * waste;
     }
+    on = false;
+    if (!chosen.isEmpty()) {
+      lookUp(chosen.remove());
+    } else if (!isAllChosen) {
+      scanNext();
+    }
+  }
+
+  /** Returns whether the index has named the next records within this many steps. */
+  private boolean choose(long stepsMax) {
+    int limit = Scale.count(CHOSEN_MAX);
+    List<RevisionKey> found;
+    try (StateView state = StateView.pin(statePublisher)) {
+      // The index may have lost compacted records that the engine's older view still has.
+      boolean isWhole = state.state().compactRevision() < unread.main();
+      found = isWhole ? state.keys().changes(range, unread, to, limit, stepsMax) : null;
+    }
+    if (found == null) {
+      return false;
+    }
+    chosen.addAll(found);
+    isAllChosen = found.size() < limit;
+    waste = 0;
+    closeScan();
+    return true;
+  }
+
+  private void lookUp(RevisionKey wanted) {
+    Bytes key = wanted.encode();
+    view.get(Tables.REVISIONS, List.of(key), (_, value) -> read(key, value));
     if (!on) {
-      return;
+      throw new StorageException.Damaged(
+          "table 'revisions' lacks change " + wanted.sub() + " of revision " + wanted.main());
     }
-    Bytes key = records.key();
-    Bytes stored = FORMAT.open(key, records.value());
+  }
+
+  private void scanNext() {
+    if (scan == null) {
+      scan = view.scan(Tables.REVISIONS, unread.encode(), RevisionKey.firstOf(to + 1));
+    }
+    if (scan.next()) {
+      read(scan.key(), scan.value());
+      waste =
+          range.contains(record.key())
+              ? Math.max(0, waste - Scale.bytes(LOOKUP_COST))
+              : waste + RECORD_COST + keyValue.length();
+    }
+  }
+
+  private void read(Bytes key, Bytes value) {
+    Bytes stored = FORMAT.open(key, value);
     place = RevisionKey.parse(key);
     record = KeyValueFormat.decode(stored);
     keyValue = place.tombstone() ? EventBytes.deleted(record.key(), place.main()) : stored;
+    unread = place.next();
+    on = true;
+  }
+
+  private void closeScan() {
+    if (scan != null) {
+      scan.close();
+      scan = null;
+    }
   }
 
   @Override
@@ -131,7 +203,7 @@ final class StoredEvents implements EventCursor {
 
   @Override
   public void close() {
-    records.close();
+    closeScan();
     view.close();
   }
 }

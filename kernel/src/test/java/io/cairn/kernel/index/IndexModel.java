@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.index;
 
+import io.cairn.kernel.records.RevisionKey;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValue;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -127,16 +129,15 @@ final class IndexModel {
         .toList();
   }
 
-  /** The revisions that changed a key of a range, ascending. */
-  long[] changes(KeyRange range, long from, long to) {
+  /** The records that changed a key of a range, ascending. */
+  List<RevisionKey> changes(KeyRange range, long from, long to) {
     return keys.entrySet().stream()
         .filter(one -> range.contains(one.getKey()))
         .flatMap(one -> one.getValue().stream())
-        .mapToLong(Entry::main)
-        .filter(main -> main >= from && main <= to)
-        .sorted()
-        .distinct()
-        .toArray();
+        .filter(entry -> entry.main() >= from && entry.main() <= to)
+        .map(entry -> new RevisionKey(entry.main(), entry.sub(), entry.tombstone()))
+        .sorted(Comparator.comparing(record -> record.encode()))
+        .toList();
   }
 
   /** Drops the records that compaction must remove, and returns their names. */

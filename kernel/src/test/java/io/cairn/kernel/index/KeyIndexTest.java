@@ -4,6 +4,7 @@ package io.cairn.kernel.index;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.kernel.records.RevisionKey;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValue;
@@ -181,13 +182,16 @@ final class KeyIndexTest {
     KeyRange range = world.keys.range();
     long from = Math.min(world.readable(), world.revision);
     long to = Math.min(from + world.random.nextInt(200), world.revision);
-    long[] expected = world.model.changes(range, from, to);
+    int limit = from % 2 == 0 ? 5 : Integer.MAX_VALUE;
+    List<RevisionKey> expected =
+        world.model.changes(range, from, to).stream().limit(limit).toList();
+    RevisionKey first = new RevisionKey(from, 0, false);
 
-    assertThat(view.changes(range, from, to, Integer.MAX_VALUE))
+    assertThat(view.changes(range, first, to, limit, Integer.MAX_VALUE))
         .as("changes of %s from %s to %s", range, from, to)
         .isEqualTo(expected);
-    if (expected.length > 0) {
-      assertThat(view.changes(range, from, to, 0)).as("more than may be visited").isNull();
+    if (!expected.isEmpty()) {
+      assertThat(view.changes(range, first, to, limit, 0)).as("more than may be visited").isNull();
     }
   }
 

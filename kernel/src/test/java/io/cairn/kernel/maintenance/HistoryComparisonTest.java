@@ -209,6 +209,15 @@ final class HistoryComparisonTest {
   }
 
   @Test
+  void memberThatIsLeftOutOfAFullComparisonIsLogged() {
+    errors.remove(others.getLast());
+
+    time.passMillis(61 * MINUTE_MILLIS);
+
+    assertThat(leader.logged).filteredOn(line -> line.contains("left out")).hasSize(1);
+  }
+
+  @Test
   void membersWithOtherDataAreFoundBeforeOneServes() {
     leader.put("key", "value", 0);
     assertThat(leader.done(leader.kernel.findDifferingMembers())).isEmpty();

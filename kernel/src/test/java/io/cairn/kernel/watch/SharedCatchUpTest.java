@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lagging watchers that need the same events share their catch-up reads. */
 final class SharedCatchUpTest {
@@ -46,6 +48,36 @@ final class SharedCatchUpTest {
       assertThat(events(received.get(i))).isEqualTo(historyFrom(2 + 45 * i));
     }
     assertThat(world.recordsRead).as("each reads its first batch alone").isLessThan(3 * REVISIONS);
+  }
+
+  /** With 300 changes in a revision, one response needs several searches in the index. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 300})
+  void watchersOfDifferentRangesDoNotReadEachOthersRecords(int changesPerRevision) {
+    int changes = 24_000;
+    String value = "v".repeat(500);
+    for (int i = 0; i < changes; i++) {
+      if (i % changesPerRevision == 0) {
+        world.revision();
+      }
+      world.put(i % WATCHERS + "/" + i % 6000, value);
+      if ((i + 1) % changesPerRevision == 0) {
+        world.publish();
+      }
+    }
+    world.forget();
+
+    List<List<String>> received =
+        catchUp(IntStream.range(0, WATCHERS).mapToObj(i -> watching(i + "/", i + "0", 2)).toList());
+
+    for (int watcher = 0; watcher < WATCHERS; watcher++) {
+      String expected =
+          IntStream.iterate(watcher, i -> i < changes, i -> i + WATCHERS)
+              .mapToObj(i -> i % WATCHERS + "/" + i % 6000 + "@" + (2 + i / changesPerRevision))
+              .collect(joining(" "));
+      assertThat(events(received.get(watcher)).replaceAll("=[^@]*", "")).isEqualTo(expected);
+    }
+    assertThat(world.recordsRead).isLessThan(changes * 3 / 2);
   }
 
   @Test

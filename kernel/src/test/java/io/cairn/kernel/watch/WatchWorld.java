@@ -355,6 +355,12 @@ final class WatchWorld implements FlushedEngine, PreviousRecords {
     }
 
     @Override
+    public void get(Table table, List<Bytes> keys, StorageView.Found found) {
+      recordsRead += keys.size();
+      view.get(table, keys, found);
+    }
+
+    @Override
     public Cursor scan(Table table, Bytes from, Bytes to) {
       return new CountingCursor(view.scan(table, from, to));
     }
