@@ -8,26 +8,58 @@ import io.cairn.spi.store.Bytes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.zip.CRC32;
+import java.util.zip.CRC32C;
 
 /** Computes a digest of an engine's rows, table by table and in key order. */
 @OnLane("caller")
 final class ContentDigest {
-  private final MessageDigest sha = DatabaseReader.sha256();
+  private final Consumer<ByteBuffer> input;
+  private final Supplier<byte[]> output;
   private final ByteBuffer lengths = ByteBuffer.allocate(2 * Integer.BYTES);
+
+  private ContentDigest(Consumer<ByteBuffer> input, Supplier<byte[]> output) {
+    this.input = input;
+    this.output = output;
+  }
+
+  /** The digest from which the id of a restored cluster follows. */
+  static ContentDigest sha256() {
+    MessageDigest sha = DatabaseReader.sha256();
+    return new ContentDigest(sha::update, sha::digest);
+  }
+
+  /**
+   * Two CRCs of different polynomials, which detect an accidental change at a fraction of the cost.
+   */
+  static ContentDigest checksum() {
+    CRC32 first = new CRC32();
+    CRC32C second = new CRC32C();
+    return new ContentDigest(
+        bytes -> {
+          first.update(bytes.duplicate());
+          second.update(bytes);
+        },
+        () ->
+            ByteBuffer.allocate(Long.BYTES)
+                .putLong(first.getValue() << Integer.SIZE | second.getValue())
+                .array());
+  }
 
   /** Marks the start of {@code table} in the digest. The table's rows are added next. */
   void begin(Table table) {
-    sha.update(table.name().getBytes(StandardCharsets.US_ASCII));
-    sha.update((byte) 0);
+    input.accept(StandardCharsets.US_ASCII.encode(table.name() + '\0'));
   }
 
   void add(Bytes key, Bytes value) {
-    sha.update(lengths.clear().putInt(key.length()).putInt(value.length()).flip());
-    sha.update(key.array(), key.offset(), key.length());
-    sha.update(value.array(), value.offset(), value.length());
+    input.accept(lengths.clear().putInt(key.length()).putInt(value.length()).flip());
+    input.accept(ByteBuffer.wrap(key.array(), key.offset(), key.length()));
+    input.accept(ByteBuffer.wrap(value.array(), value.offset(), value.length()));
   }
 
   Bytes result() {
-    return Bytes.of(sha.digest());
+    return Bytes.of(output.get());
   }
 }

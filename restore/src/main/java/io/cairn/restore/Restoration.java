@@ -29,10 +29,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts a backup into the rows of an engine. The first pass checks everything and writes
- * nothing. The second pass writes to an engine. The digests of both passes must agree.
+ * nothing. The second pass writes to an engine. The checksums of both passes must agree.
  *
  * <p>This class restores the leases, the alarms, and the history of keys, including each key's
  * revisions, version and lease. The member list is replaced with the founders of the new cluster.
@@ -65,9 +66,11 @@ public final class Restoration {
    * @param compactRevision the oldest readable revision, or -1 if all revisions are readable
    * @param rows the number of rows in all tables
    * @param bytes the size of their keys and values
-   * @param digest the digest over all rows
+   * @param checksum the checksum of all rows, by which passes are compared
+   * @param digest the SHA-256 of all rows; empty after a dry run
    */
-  public record Content(long revision, long compactRevision, long rows, long bytes, Bytes digest) {}
+  public record Content(
+      long revision, long compactRevision, long rows, long bytes, Bytes checksum, Bytes digest) {}
 
   private final RestoreSource source;
   private final List<ConfigurationChange> founders;
@@ -102,7 +105,7 @@ public final class Restoration {
 
   /** Performs a dry run, which reads and validates the whole source without writing anything. */
   public Content check(Progress progress) throws IOException {
-    return fill(new Target(_ -> {}, () -> {}), progress);
+    return new Run(new Target(_ -> {}, () -> {}), progress, null).run();
   }
 
   /** Writes everything to the empty {@code engine} and makes it durable. */
@@ -112,15 +115,23 @@ public final class Restoration {
 
   /** Writes everything to {@code target} and makes it durable. */
   public Content fill(Target target, Progress progress) throws IOException {
-    return new Run(target, progress).run();
+    return new Run(target, progress, ContentDigest.sha256()).run();
   }
 
   /**
-   * Computes the digest of all rows in {@code engine}, so that the caller can verify what was
+   * Computes the checksum of all rows in {@code engine}, so that the caller can verify what was
    * written.
    */
+  public static Bytes checksum(StorageEngine engine, Progress progress) {
+    return read(engine, progress, ContentDigest.checksum());
+  }
+
+  /** Computes the SHA-256 of all rows in {@code engine}. */
   public static Bytes digest(StorageEngine engine, Progress progress) {
-    ContentDigest digest = new ContentDigest();
+    return read(engine, progress, ContentDigest.sha256());
+  }
+
+  private static Bytes read(StorageEngine engine, Progress progress, ContentDigest digest) {
     long rows = 0;
     long bytes = 0;
     try (StorageView view = engine.view()) {
@@ -145,14 +156,16 @@ public final class Restoration {
   /** The state of one restore pass. */
   private final class Run {
     private final BulkLoader loader;
-    private final ContentDigest digest = new ContentDigest();
+    private final ContentDigest checksum = ContentDigest.checksum();
+    private final @Nullable ContentDigest digest;
 
-    Run(Target target, Progress progress) {
+    Run(Target target, Progress progress, @Nullable ContentDigest digest) {
+      this.digest = digest;
       this.loader = new BulkLoader(target, progress);
     }
 
     Content run() throws IOException {
-      digest.begin(Tables.REVISIONS);
+      begin(Tables.REVISIONS);
       long revision =
           source.history((key, record) ->
               put(new Mutation.Put(Tables.REVISIONS, key, RECORDS.seal(key, record))));
@@ -168,19 +181,32 @@ public final class Restoration {
         revision += bump;
         compactRevision = revision;
       }
-      digest.begin(Tables.LEASES);
+      begin(Tables.LEASES);
       source.leases(this::putLease);
-      digest.begin(Tables.AUTH);
+      begin(Tables.AUTH);
       List<Mutation> users = source.users();
       puts(users);
-      digest.begin(Tables.MEMBERS);
+      begin(Tables.MEMBERS);
       puts(members(!users.isEmpty()));
-      digest.begin(Tables.ALARMS);
+      begin(Tables.ALARMS);
       puts(alarms());
-      digest.begin(Tables.META);
+      begin(Tables.META);
       puts(numbers(revision, compactRevision));
       loader.finish();
-      return new Content(revision, compactRevision, loader.rows(), loader.bytes(), digest.result());
+      return new Content(
+          revision,
+          compactRevision,
+          loader.rows(),
+          loader.bytes(),
+          checksum.result(),
+          digest == null ? Bytes.EMPTY : digest.result());
+    }
+
+    private void begin(Table table) {
+      checksum.begin(table);
+      if (digest != null) {
+        digest.begin(table);
+      }
     }
 
     private void putLease(LeaseRegistry.Lease lease) {
@@ -199,7 +225,10 @@ public final class Restoration {
     }
 
     private void put(Mutation.Put mutation) {
-      digest.add(mutation.key(), mutation.value());
+      checksum.add(mutation.key(), mutation.value());
+      if (digest != null) {
+        digest.add(mutation.key(), mutation.value());
+      }
       loader.add(mutation);
     }
   }

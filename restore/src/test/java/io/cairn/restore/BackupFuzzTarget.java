@@ -162,8 +162,12 @@ final class BackupFuzzTarget {
     if (predicted != null) {
       StorageOptions options = new StorageOptions(Path.of("."), Tables.ALL, 1 << 20, Path.of("."));
       try (StorageEngine engine = new MemoryBackend().open(options)) {
-        assertThat(restoration.fill(engine, SILENT)).isEqualTo(predicted);
-        assertThat(Restoration.digest(engine, SILENT)).isEqualTo(predicted.digest());
+        Restoration.Content written = restoration.fill(engine, SILENT);
+        assertThat(written.rows()).isEqualTo(predicted.rows());
+        assertThat(Restoration.checksum(engine, SILENT))
+            .isEqualTo(predicted.checksum())
+            .isEqualTo(written.checksum());
+        assertThat(Restoration.digest(engine, SILENT)).isEqualTo(written.digest());
       }
     }
   }

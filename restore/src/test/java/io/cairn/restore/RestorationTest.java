@@ -149,18 +149,24 @@ final class RestorationTest {
     Restoration.Content checked = restoration.check(SILENT);
 
     assertThat(rows(Tables.META)).isEmpty();
-    assertThat(restoration.fill(engine, SILENT)).isEqualTo(checked);
-    assertThat(Restoration.digest(engine, SILENT)).isEqualTo(checked.digest());
+    Restoration.Content written = restoration.fill(engine, SILENT);
+    assertThat(written.rows()).isEqualTo(checked.rows());
+    assertThat(Restoration.checksum(engine, SILENT))
+        .isEqualTo(checked.checksum())
+        .isEqualTo(written.checksum());
+    assertThat(Restoration.digest(engine, SILENT)).isEqualTo(written.digest());
   }
 
   @Test
   void otherContentHasAnotherDigest() throws IOException {
     EtcdBuckets etcd = new EtcdBuckets().put("a", 2, 2, 1, 0);
-    Bytes digest = check(etcd, 0).digest();
+    Restoration.Content first = restore(etcd, 0);
 
-    assertThat(check(etcd, 0).digest()).isEqualTo(digest);
-    assertThat(check(etcd, 1).digest()).isNotEqualTo(digest);
-    assertThat(check(etcd.lease(5, 60, 0), 0).digest()).isNotEqualTo(digest);
+    assertThat(restore(etcd, 0)).isEqualTo(first);
+    for (Restoration.Content other : List.of(restore(etcd, 1), restore(etcd.lease(5, 60, 0), 0))) {
+      assertThat(other.digest()).isNotEqualTo(first.digest());
+      assertThat(other.checksum()).isNotEqualTo(first.checksum());
+    }
   }
 
   @Test

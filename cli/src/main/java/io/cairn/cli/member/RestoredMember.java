@@ -158,7 +158,7 @@ public final class RestoredMember {
   public static void compare(
       StorageEngine engine, Restoration.Content content, String place, ProgressLine progress) {
     ProgressLine.Step comparing = progress.rows("comparing", content.rows());
-    if (!Restoration.digest(engine, (rows, _) -> comparing.at(rows)).equals(content.digest())) {
+    if (!Restoration.checksum(engine, (rows, _) -> comparing.at(rows)).equals(content.checksum())) {
       throw new IllegalStateException(
           "the storage in '"
               + place

@@ -72,11 +72,12 @@ public final class SnapshotRestore {
         reading(file, progress, "checking", () -> restoration.check((_, _) -> {}));
     ProgressLine.Step restoring = progress.rows("restoring", checked.rows());
     return member.create(target -> {
-      if (!restoration.fill(target, (rows, _) -> restoring.at(rows)).equals(checked)) {
+      Restoration.Content written = restoration.fill(target, (rows, _) -> restoring.at(rows));
+      if (!written.checksum().equals(checked.checksum())) {
         throw new BackupException("the file changed while it was read; restore again");
       }
       restoring.end();
-      return checked;
+      return written;
     });
   }
 
