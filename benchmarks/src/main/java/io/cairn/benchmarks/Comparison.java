@@ -23,6 +23,7 @@ public final class Comparison {
           new KubernetesTrial(),
           new ServingTrial(),
           new ManyKeysTrial(),
+          new LargeStoreTrial(),
           new SlowDiskTrial(),
           new HandshakeTrial(),
           new UsersTrial(),

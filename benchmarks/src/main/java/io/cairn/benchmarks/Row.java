@@ -57,6 +57,12 @@ record Row(Kind kind, int size, int inFlight) {
     RESTART(Unit.SECONDS, false, false, "restart to ready with many keys"),
     COLD(Unit.PER_SECOND, true, true, "range after restart, each key once"),
     PAGE(Unit.PER_SECOND, true, true, "page of many keys"),
+    LARGE(Unit.SECONDS, true, false, "large store, CPU time to fill and age it"),
+    LARGELIST(Unit.SECONDS, true, false, "its CPU time to list everything"),
+    LARGEWATCH(Unit.SECONDS, true, false, "its CPU time for 20 watchers that resume"),
+    LARGEDISK(Unit.MEGABYTES, true, false, "its directory"),
+    LARGEPEAK(Unit.SHARE, true, false, "its peak directory while half is deleted / before"),
+    LARGEHALF(Unit.MEGABYTES, true, false, "its directory afterwards"),
     SLOWDISK(Unit.PER_SECOND, false, true, "put, disk with 5 ms sync"),
     SYNCS(Unit.SHARE, false, true, "median put / duration of a sync"),
     BADDISK(Unit.SHARE, false, true, "median put if the leader's disk takes 50 ms / 5 ms"),
@@ -92,7 +98,8 @@ record Row(Kind kind, int size, int inFlight) {
      * requested on its own.
      */
     private boolean isByproduct() {
-      return Set.of(KUBEWRITE, KUBEEVENT, KUBELIST, KUBEMEMORY, JOINTIME, SYNCS).contains(this);
+      return Set.of(KUBEWRITE, KUBEEVENT, KUBELIST, KUBEMEMORY, JOINTIME, SYNCS).contains(this)
+          || Set.of(LARGELIST, LARGEWATCH, LARGEDISK, LARGEPEAK, LARGEHALF).contains(this);
     }
 
     private String label() {
