@@ -18,6 +18,15 @@ final class FileContent {
     boolean hasData() {
       return !bytes.equals(Bytes.of(new byte[bytes.length()]));
     }
+
+    /** The offset after the last byte that is not zero. The log pads its writes with zeros. */
+    long dataEnd() {
+      int length = bytes.length();
+      while (length > 0 && bytes.byteAt(length - 1) == 0) {
+        length--;
+      }
+      return at + length;
+    }
   }
 
   /**
@@ -122,7 +131,7 @@ final class FileContent {
       }
       makeDurable(next.write);
       if (next.write.hasData()) {
-        dataEnd = Math.max(dataEnd, next.write.at() + next.write.bytes().length());
+        dataEnd = Math.max(dataEnd, next.write.dataEnd());
         coveredBytes = Math.max(coveredBytes, next.follows);
       }
       durableWrites++;

@@ -83,7 +83,7 @@ final class SimulatedDiskTest {
     DiskFile file = disk.create("d/f");
     file.write(0, ByteBuffer.allocate(100));
     file.sync();
-    write(file, 0, "first");
+    write(file, 0, "first\0\0\0");
     file.sync();
     write(file, 5, "second");
     write(file, 11, "third");
