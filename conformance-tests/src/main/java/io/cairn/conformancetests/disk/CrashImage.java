@@ -128,13 +128,15 @@ final class CrashImage {
     int inOrder = random.nextInt(pending.size() + 1);
     Contents contents = new Contents();
     int seen = 0;
+    int settled = 0;
     for (Change change : changes) {
       if (change.begun > moment) {
         break;
       }
       if (change.durable <= moment) {
         contents.take(change);
-        contents.written.set(0, contents.size);
+        contents.written.set(Math.min(settled, contents.size), contents.size);
+        settled = contents.size;
         continue;
       }
       switch (fate) {
