@@ -81,6 +81,17 @@
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
             </configuration>
           </execution>
+          <execution>
+            <!-- The class path of the Java clients in benchmarks/clusters/outages. -->
+            <id>clients</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/clients</outputDirectory>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>

@@ -8,36 +8,47 @@ import json
 import os
 import shutil
 import signal
-import ssl
 import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-CLUSTERS_MAX, MEMBERS_MAX = 4, 7
+CLUSTERS_MAX, MEMBERS_MAX = 8, 7
 CLIENT = MEMBERS_MAX  # The host of the client and of PostgreSQL. Lower numbers are members.
-CLIENT_PORT, PEER_PORT, DATABASE_PORT = 25079, 25080, 25432
+PLAIN_PORT, CLIENT_PORT, PEER_PORT, DATABASE_PORT = 25078, 25079, 25080, 25432  # The first is for clients without TLS.
+LEADER, FOLLOWER = 0, 1  # A failing member, counted from the leader.
+FOREVER = 600_000  # In milliseconds.
+ROOT_USER = {"name": "root", "password": "secret"}
+HERE = os.path.dirname(os.path.abspath(__file__))
 
 
 def run(*argv: str, **more: Any) -> None:
     subprocess.run(argv, check=True, text=True, **more)
 
 
-def isolate(load: str) -> None:
-    """Builds the Go program `load` and the other tools, and restarts this program in new namespaces.
+def between(m: int, hosts: list[int]) -> list[tuple[int, int]]:
+    return [link for host in hosts for link in ((m, host), (host, m))]
+
+
+def build_go(load: str, program: str, *options: str) -> None:
+    run("go", "build", "-buildvcs=false", *options, "-o", program, f"./{load}", cwd=HERE)
+
+
+def isolate(build: Callable[[str], None], key: str = "rsa:2048") -> None:
+    """Builds the tools, calls `build` to add the load to their directory, and restarts this program in new namespaces.
 
     No route leads out of them, and nothing outlives the program.
     """
     if os.environ.get("CLUSTER_TOOLS") and os.getpid() == 1:
         return
-    here = os.path.dirname(os.path.abspath(__file__))
     with tempfile.TemporaryDirectory(prefix="clusters-") as tools:
         os.chmod(tools, 0o711)  # PostgreSQL runs as another user.
-        run("go", "build", "-buildvcs=false", "-o", f"{tools}/{load}", f"./{load}", cwd=here)
-        run("gcc", "-O2", "-o", tools + "/holdsync", "holdsync.c", cwd=here)
-        make_certificates(tools)
+        build(tools)
+        run("gcc", "-O2", "-o", tools + "/holdsync", "holdsync.c", cwd=HERE)
+        make_certificates(tools, key)
         env = {k: v for k, v in os.environ.items() if not k.lower().endswith("_proxy")} | {"CLUSTER_TOOLS": tools}
         unshare = ["unshare", "--net", "--ipc", "--pid", "--mount-proc", "--kill-child"]
         run(*unshare, "true")
@@ -48,14 +59,14 @@ def tool(name: str) -> str:
     return os.path.join(os.environ["CLUSTER_TOOLS"], name)
 
 
-def make_certificates(directory: str) -> None:
+def make_certificates(directory: str, key: str) -> None:
     names = ",".join(f"IP:10.25.{net}.{host + 1}" for net in range(CLUSTERS_MAX) for host in range(CLIENT + 1))
     for rest in (
         "-keyout ca.key -out ca.pem -subj /CN=ca -addext keyUsage=keyCertSign",
-        "-keyout all.key -out all.pem -subj /CN=all -CA ca.pem -CAkey ca.key -addext basicConstraints=CA:FALSE"
-        " -addext extendedKeyUsage=serverAuth,clientAuth -addext subjectAltName=" + names,
+        "-keyout all.key -out all.pem -subj /CN=root -CA ca.pem -CAkey ca.key -addext basicConstraints=CA:FALSE"
+        " -addext extendedKeyUsage=serverAuth,clientAuth -addext subjectAltName=DNS:members," + names,
     ):
-        run(*f"openssl req -x509 -newkey rsa:2048 -nodes -days 2 {rest}".split(), cwd=directory, capture_output=True)
+        run(*f"openssl req -x509 -newkey {key} -nodes -days 2 {rest}".split(), cwd=directory, capture_output=True)
 
 
 class Cluster:
@@ -66,9 +77,8 @@ class Cluster:
         self.members, self.bridge = range(len(programs)), f"br{net}"
         self.hosts: list[subprocess.Popen[bytes]] = []
         self.processes: dict[int, subprocess.Popen[bytes]] = {}
-        self.options: dict[str, str] = {}
-        self.tls = ssl.create_default_context(cafile=tool("ca.pem"))
-        self.tls.load_cert_chain(tool("all.pem"), tool("all.key"))
+        self.options = {"bcrypt-cost": "4"}  # All members share the processors, which logins would exhaust.
+        self.token = ""
         run("ip", "link", "add", self.bridge, "type", "bridge")
         self.connect(CLIENT, self.bridge)
         for m in self.members:
@@ -98,7 +108,7 @@ class Cluster:
         with open(f"{self.directory}/pg/pg_hba.conf", "a") as rules:
             rules.write("host all all samenet trust\n")
         self.pg_ctl("start", "-l", "pg.log", "-o", f"-h {self.ip(CLIENT)} -p {DATABASE_PORT} -k ''")
-        self.options = {"consensus": "postgres", "postgres-url": f"postgresql://postgres@{self.ip(CLIENT)}:{DATABASE_PORT}/postgres"}
+        self.options |= {"consensus": "postgres", "postgres-url": f"postgresql://postgres@{self.ip(CLIENT)}:{DATABASE_PORT}/postgres"}
 
     def close(self) -> None:
         for process in [*self.processes.values(), *self.hosts]:
@@ -115,7 +125,7 @@ class Cluster:
         return f"10.25.{self.net}.{host + 1}"
 
     def url(self, m: int, port: int = CLIENT_PORT) -> str:
-        return f"https://{self.ip(m)}:{port}"
+        return f"{'http' if port == PLAIN_PORT else 'https'}://{self.ip(m)}:{port}"
 
     def enter(self, host: int) -> list[str]:
         return [] if host == CLIENT else ["nsenter", "--net", "--target", str(self.hosts[host].pid)]
@@ -126,40 +136,62 @@ class Cluster:
     def start(self, m: int) -> None:
         options = self.options | {
             "name": f"m{m}", "data-dir": f"{self.directory}/m{m}",
-            "listen-client-urls": self.url(m), "advertise-client-urls": self.url(m),
+            "listen-client-urls": f"{self.url(m)},{self.url(m, PLAIN_PORT)}", "advertise-client-urls": self.url(m),
             "listen-peer-urls": self.url(m, PEER_PORT), "initial-advertise-peer-urls": self.url(m, PEER_PORT),
             "initial-cluster": ",".join(f"m{i}={self.url(i, PEER_PORT)}" for i in self.members)}
         for side in ("", "peer-"):
             options |= {side + "cert-file": tool("all.pem"), side + "key-file": tool("all.key"),
                         side + "trusted-ca-file": tool("ca.pem"), side + "client-cert-auth": "true"}
         disk = [tool("holdsync"), "all" if self.all_io else "syncs", f"{self.directory}/delay{m}"]
-        with open(f"{self.logs}-m{m}.log", "a") as log:
-            self.processes[m] = subprocess.Popen(
-                [*self.enter(m), *disk, self.programs[m], *(f"--{k}={v}" for k, v in options.items())],
-                stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+        self.processes[m] = self.spawn(f"m{m}", *self.enter(m), *disk, self.programs[m], *(f"--{k}={v}" for k, v in options.items()))
+
+    def spawn(self, name: str, *argv: str) -> subprocess.Popen[bytes]:
+        with open(f"{self.logs}-{name}.log", "a") as log:
+            return subprocess.Popen(argv, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
     def stop(self, m: int, how: signal.Signals) -> None:
         self.processes[m].send_signal(how)
         self.processes[m].wait(60)
 
-    def ask(self, m: int, path: str, body: dict[str, str]) -> Any:
-        """Returns the response of the member's HTTP API on a new connection, or None."""
-        connection = http.client.HTTPSConnection(self.ip(m), CLIENT_PORT, timeout=1, context=self.tls)
+    def request(self, m: int, method: str, path: str, body: str | None = None, seconds: float = 1) -> str:
+        """Returns the response to an HTTP request on a new connection, or an empty string if that fails."""
+        connection = http.client.HTTPConnection(self.ip(m), PLAIN_PORT, timeout=seconds)
         try:
-            connection.request("POST", path, json.dumps(body), {"Grpc-Metadata-Hasleader": "true"})
+            connection.request(method, path, body, {"Grpc-Metadata-Hasleader": "true"} | ({"Authorization": self.token} if self.token else {}))
             response = connection.getresponse()
-            return json.load(response) if response.status == 200 else None
+            if response.status == 401 and self.token:  # A token need not survive a restart.
+                self.log_in(m)
+            return response.read().decode() if response.status == 200 else ""
         except (OSError, http.client.HTTPException):
-            return None
+            return ""
         finally:
             connection.close()
 
-    def await_serving(self, m: int) -> None:
+    def ask(self, m: int, method: str, body: dict[str, Any], seconds: float = 1) -> Any:
+        """Returns the response of the member's JSON gateway, or None."""
+        return json.loads(self.request(m, "POST", "/v3/" + method, json.dumps(body), seconds) or "null")
+
+    def must(self, m: int, method: str, body: dict[str, Any], seconds: float = 60) -> Any:
+        """Repeats a request until it succeeds."""
         limit = time.monotonic() + 120
-        while not self.ask(m, "/v3/kv/range", {"key": "eA=="}):
+        while not (response := self.ask(m, method, body, seconds)):
             if self.processes[m].poll() is not None or time.monotonic() > limit:
-                raise RuntimeError(f"member {m} of {self.programs[m]} does not serve; --logs keeps its log")
+                raise RuntimeError(f"member {m} of {self.programs[m]} does not serve {method}; --logs keeps its log")
             time.sleep(0.1)
+        return response
+
+    def require_login(self) -> None:
+        self.must(0, "auth/user/add", ROOT_USER)
+        self.must(0, "auth/user/grant", {"user": "root", "role": "root"})
+        self.must(0, "auth/enable", {})
+        self.log_in(0)
+
+    def log_in(self, m: int) -> None:
+        self.token = ""
+        self.token = self.must(m, "auth/authenticate", ROOT_USER)["token"]
+
+    def await_serving(self, m: int) -> None:
+        self.must(m, "kv/range", {"key": "eA=="}, 1)
 
     def await_leader(self) -> tuple[int, int]:
         """Waits until all members serve. Returns the leader and its term."""
@@ -167,7 +199,7 @@ class Cluster:
             for m in self.members:
                 self.await_serving(m)
             for m in self.members:
-                status = self.ask(m, "/v3/maintenance/status", {})
+                status = self.ask(m, "maintenance/status", {})
                 if status and status.get("leader") == status["header"]["member_id"]:
                     return m, int(status["raftTerm"])
         raise RuntimeError("there is no leader")
@@ -204,15 +236,23 @@ class Cluster:
                 stack.callback(control.truncate, 0)
             yield
 
+    def cut_off(self, members: Iterable[int]) -> contextlib.AbstractContextManager[None]:
+        """Separates each of the members from its peers and from the database, but not from the clients."""
+        links = {link for m in members for link in between(m, [*self.peers(m), CLIENT])}
+        clients = f"{{ {PLAIN_PORT}, {CLIENT_PORT} }}"
+        return self.dropping(sorted(links), f"tcp sport != {clients} tcp dport != {clients}")
+
     @contextlib.contextmanager
     def dropping(self, links: list[tuple[int, int]], which: str = "") -> Iterator[None]:
         """Drops packets on each (sender, receiver) link. The receiver does that, so the sender's kernel learns nothing."""
         receivers = sorted({to for _, to in links})
-        for host in receivers:
+
+        def block(host: int) -> None:
             senders = ",".join(self.ip(sender) for sender, to in links if to == host)
             self.on(host, "nft -f -", f"add table ip {self.bridge}\n"
                     f"add chain ip {self.bridge} faults {{ type filter hook input priority 0; }}\n"
                     f"add rule ip {self.bridge} faults ip saddr {{ {senders} }} {which} drop")
-        yield
-        for host in receivers:
-            self.on(host, "nft -f -", f"delete table ip {self.bridge}")
+        with ThreadPoolExecutor(len(receivers)) as pool:
+            list(pool.map(block, receivers))
+            yield
+            list(pool.map(lambda host: self.on(host, "nft -f -", f"delete table ip {self.bridge}"), receivers))

@@ -32,11 +32,16 @@ func Must[T any](v T, err error) T {
 	return v
 }
 
-// Connect returns a client with kube-apiserver's settings.
-func Connect() *v3.Client {
+// Certificates returns the settings for mutual TLS.
+func Certificates() *tls.Config {
 	secure := &tls.Config{RootCAs: x509.NewCertPool(), Certificates: []tls.Certificate{Must(tls.LoadX509KeyPair(*TLS+"/all.pem", *TLS+"/all.key"))}}
 	secure.RootCAs.AppendCertsFromPEM(Must(os.ReadFile(*TLS + "/ca.pem")))
-	return Must(v3.New(v3.Config{Endpoints: strings.Split(*Endpoints, ","), TLS: secure, Logger: zap.NewNop(),
+	return secure
+}
+
+// Connect returns a client with kube-apiserver's settings.
+func Connect() *v3.Client {
+	return Must(v3.New(v3.Config{Endpoints: strings.Split(*Endpoints, ","), TLS: Certificates(), Logger: zap.NewNop(),
 		DialTimeout: 20 * time.Second, DialKeepAliveTime: 30 * time.Second, DialKeepAliveTimeout: 10 * time.Second}))
 }
 
