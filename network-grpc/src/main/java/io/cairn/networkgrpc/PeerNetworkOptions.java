@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param queueBytesMax how many bytes may be queued per member and channel. A single message may
  *     exceed this limit
  * @param queueMessagesMax how many messages may be queued per member and channel
- * @param silenceMillis the time without a response after which the connection to a member is closed
+ * @param silenceMillis the time without a response after which an attempt to connect fails. An
+ *     established connection is closed after 2.5 times as long
  * @param connectionsMax the maximum number of incoming connections, at least one
  */
 public record PeerNetworkOptions(

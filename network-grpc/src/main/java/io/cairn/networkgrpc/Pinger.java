@@ -16,6 +16,12 @@ final class Pinger {
   private static final int TICKS_OF_SILENCE = 4;
 
   /**
+   * The ping timeout in ticks, which is etcd's five seconds by default. A connection outlasts a
+   * short cut, because a busy member needs seconds for new TLS handshakes with all its peers.
+   */
+  private static final int TICKS_UNHEARD = 10;
+
+  /**
    * A longer ping timeout, in ticks. It applies while data keeps arriving on the member's other
    * streams, because the ping may be waiting for a large message to get through. On a slow network,
    * a large message takes seconds. With the usual timeout, every attempt to send the message would
@@ -74,7 +80,7 @@ final class Pinger {
       pingTicks = 0;
       pingNanos = environment.time().nanos();
     } else if (++pingTicks
-        >= (unheardTicks < TICKS_OF_SILENCE ? TICKS_WHILE_HEARD : TICKS_OF_SILENCE)) {
+        >= (unheardTicks < TICKS_OF_SILENCE ? TICKS_WHILE_HEARD : TICKS_UNHEARD)) {
       long millis = environment.options().silenceMillis() * pingTicks / TICKS_OF_SILENCE;
       peer.silent("the peer has not responded for " + millis + " ms");
       return;

@@ -164,7 +164,7 @@ final class HostilePeerTest {
 
       one.events.await("lost 2");
       one.events.awaitPart("sending buffer is full");
-      one.events.awaitPart("not responded for 1000 ms");
+      one.events.awaitPart("not responded for 2500 ms");
 
       stuck.countDown();
       one.events.awaitCount("peer became active", 2);
