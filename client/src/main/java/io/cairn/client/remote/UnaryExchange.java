@@ -32,7 +32,14 @@ final class UnaryExchange<R> extends Exchange {
     this.observation = connection.telemetry().begin(rpc);
   }
 
+  /** Returns the response. Cancelling it cancels the call, so that no member proposes it again. */
   CompletableFuture<R> result() {
+    var unused =
+        result.whenComplete((value, failure) -> {
+          if (result.isCancelled()) {
+            connection.loop().offer(() -> end(Failure.CANCELLED));
+          }
+        });
     return result;
   }
 

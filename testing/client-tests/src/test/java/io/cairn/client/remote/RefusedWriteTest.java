@@ -25,6 +25,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -46,6 +47,8 @@ final class RefusedWriteTest {
   /** The member fails one call for each of these, and accepts all further calls. */
   private final Queue<Status> errors = new ConcurrentLinkedQueue<>();
 
+  private final CompletableFuture<Void> deletionArrived = new CompletableFuture<>();
+  private final CompletableFuture<Void> deletionCancelled = new CompletableFuture<>();
   private Server member;
   private CairnClient cairn;
 
@@ -57,6 +60,7 @@ final class RefusedWriteTest {
             .addService(
                 ServerServiceDefinition.builder("etcdserverpb.KV")
                     .addMethod(method("KV/Put"), (call, _) -> respond(call))
+                    .addMethod(method("KV/DeleteRange"), (_, _) -> hold())
                     .addMethod(method("KV/Range"), (call, _) -> respond(call))
                     .build())
             // With a member list that is refused, the probes read no key and take none of the
@@ -120,6 +124,26 @@ final class RefusedWriteTest {
     errors.add(code.toStatus().withDescription("upstream reset"));
 
     assertThatThrownBy(() -> cairn.put("k", "v")).isInstanceOf(CairnException.class);
+  }
+
+  @Test
+  void memberLearnsThatAWriteIsCancelled() {
+    var deletion = cairn.async().delete("k");
+    deletionArrived.join();
+
+    deletion.cancel(true);
+
+    assertThat(deletionCancelled).as("before its deadline").succeedsWithin(Duration.ofSeconds(45));
+  }
+
+  private ServerCall.Listener<Empty> hold() {
+    deletionArrived.complete(null);
+    return new ServerCall.Listener<>() {
+      @Override
+      public void onCancel() {
+        deletionCancelled.complete(null);
+      }
+    };
   }
 
   private void refuse(Reason... reasons) {
