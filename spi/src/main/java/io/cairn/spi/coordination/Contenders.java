@@ -125,7 +125,17 @@ final class Contenders {
    * @param expired the error message if the contender's lease has expired meanwhile
    */
   CompletionStage<ResponseHeader> awaitTurn(
-      Caller caller, Caller.Call wait, Place place, String expired) {
+      Caller arrived, Caller.Call wait, Place place, String expired) {
+    // As in etcd, a required leader is checked on arrival only. jetcd always requires one.
+    Caller caller =
+        arrived.requireLeader()
+            ? new Caller(
+                arrived.token(),
+                arrived.certificateName(),
+                false,
+                arrived.viaGateway(),
+                arrived.call())
+            : arrived;
     CompletableFuture<ResponseHeader> turn = new CompletableFuture<>();
     wait.onEnd(() -> turn.cancel(false));
     var unused =
