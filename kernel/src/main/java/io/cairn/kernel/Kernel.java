@@ -240,7 +240,8 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
             background,
             environment.time(),
             environment.log());
-    this.availability = new AvailabilityMonitor(context, calls, replica.flush::flushedIndex);
+    this.availability =
+        new AvailabilityMonitor(context, calls, replica.machine::work, replica.flush::loggedIndex);
     this.admission = new MemoryAdmission(context, calls);
     this.kv =
         new KvFacade(

@@ -36,7 +36,7 @@ public final class CallEnvironment {
   private final WatchMemoryLimiter watches;
   private final CallMetrics metrics;
   private final RequestTracer tracer;
-  private final RepeatedRequests repeats = new RepeatedRequests(System::nanoTime);
+  private final RefusalPacer pacer = new RefusalPacer(System::nanoTime);
 
   /** The open streams that never end by themselves, in no particular order. */
   private final Set<EndlessCall> endless = ConcurrentHashMap.newKeySet();
@@ -103,9 +103,15 @@ public final class CallEnvironment {
     return watches;
   }
 
-  /** The requests that come back after this member has sent their clients elsewhere. */
-  public RepeatedRequests repeats() {
-    return repeats;
+  /** The pace at which this member sends its clients elsewhere. */
+  public RefusalPacer pacer() {
+    return pacer;
+  }
+
+  /** Whether the store can serve. That is assumed until it has been set. */
+  public boolean isServing() {
+    StoreService served = store;
+    return served == null || served.isServing();
   }
 
   /** The counters of all methods. */

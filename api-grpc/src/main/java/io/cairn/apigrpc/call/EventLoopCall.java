@@ -22,6 +22,7 @@ import io.grpc.Status;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -224,6 +225,19 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
     } catch (RuntimeException | Error e) {
       environment.report(e);
     }
+  }
+
+  /**
+   * Ends a stream that the Go client will open again. Under a steady load and with a fixed pause,
+   * its round robin could choose this member every time, so the delay is random.
+   */
+  protected final void sendAway(Status status) {
+    var _ =
+        loop.loop()
+            .schedule(
+                () -> run(() -> close(status)),
+                ThreadLocalRandom.current().nextInt(20, 100),
+                TimeUnit.MILLISECONDS);
   }
 
   /**

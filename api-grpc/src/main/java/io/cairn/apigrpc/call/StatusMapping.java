@@ -312,6 +312,11 @@ public final class StatusMapping {
         "cairn: this member cannot serve, and has not executed the request");
   }
 
+  /** Returns the status after which etcd's Go client opens a stream again, at its next endpoint. */
+  public static Status streamRedirected() {
+    return Status.UNAVAILABLE.withDescription(redirected().getDescription());
+  }
+
   /** Returns the status for an error that has no specific code in etcd. */
   static Status unknown(@Nullable String text) {
     return Status.UNKNOWN.withDescription(text);

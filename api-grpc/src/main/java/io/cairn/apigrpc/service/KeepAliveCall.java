@@ -12,8 +12,6 @@ import io.cairn.spi.store.StoreException;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,12 +24,6 @@ import org.jspecify.annotations.Nullable;
 final class KeepAliveCall extends EventLoopCall
     implements BiConsumer<LeaseService.@Nullable KeptAlive, @Nullable Throwable>,
         CallEnvironment.EndlessCall {
-
-  /**
-   * The Go client opens the next stream exactly half a second after a refusal. Under a steady load,
-   * its round robin would choose this member every time, so the refusal comes after a random delay.
-   */
-  private static final int JITTER_MILLIS = 100;
 
   private final LeaseService.@Nullable Renewals renewals;
 
@@ -48,6 +40,9 @@ final class KeepAliveCall extends EventLoopCall
    * event loop reads it the next time this call runs.
    */
   private volatile boolean draining;
+
+  /** The latest renewal of a Go client. The loop writes this, and the store reads it. */
+  private volatile @Nullable Attempt attempt;
 
   private boolean renewing;
   private boolean readNext;
@@ -70,17 +65,7 @@ final class KeepAliveCall extends EventLoopCall
     try {
       return leases.open(caller, this::end);
     } catch (StoreException e) {
-      if (isFromGoClient && statusOf(e).getCode() == Status.Code.UNAVAILABLE) {
-        renewing = true; // A half-close must not end the call as a success meanwhile.
-        var _ =
-            loop.loop()
-                .schedule(
-                    () -> fail(e),
-                    ThreadLocalRandom.current().nextInt(JITTER_MILLIS),
-                    TimeUnit.MILLISECONDS);
-      } else {
-        fail(e);
-      }
+      fail(e);
       return null;
     }
   }
@@ -96,6 +81,9 @@ final class KeepAliveCall extends EventLoopCall
       return;
     }
     long id = LeaseMessages.keepAlive(message);
+    if (isFromGoClient) {
+      attempt = Attempt.begin(environment.pacer(), Long.hashCode(id), Long.MAX_VALUE);
+    }
     renewing = true;
     var _ = open.keepAlive(id).whenComplete(this);
   }
@@ -137,7 +125,7 @@ final class KeepAliveCall extends EventLoopCall
       return;
     }
     if (refusal != null) {
-      fail(refusal);
+      refuse(statusOf(refusal));
     } else if (response != null && send(LeaseMessages.keptAlive(response))) {
       readNext = true;
       if (endOfRequests) {
@@ -145,6 +133,17 @@ final class KeepAliveCall extends EventLoopCall
       } else {
         endIfDraining();
       }
+    }
+  }
+
+  private void refuse(Status status) {
+    Attempt refused = attempt;
+    if (refused != null && status.getCode() == Status.Code.UNAVAILABLE) {
+      refused.refused(environment.pacer());
+      renewing = true; // A half-close must not end the call as a success meanwhile.
+      sendAway(status);
+    } else {
+      close(status);
     }
   }
 
@@ -158,7 +157,8 @@ final class KeepAliveCall extends EventLoopCall
 
   @Override
   public boolean triesOtherMembers() {
-    return isFromGoClient;
+    Attempt latest = attempt;
+    return isFromGoClient && (latest == null || latest.mayBeRefused());
   }
 
   @Override

@@ -70,8 +70,8 @@ final class UnaryCall<Q, R> extends EventLoopCall
    */
   private @Nullable MemoryCharge charge;
 
-  // Whether the client has no other member. Any thread may set this, and none clears it.
-  private volatile boolean isCaptive;
+  /** Null unless the member has lately refused requests. It is set before the store is called. */
+  private @Nullable Attempt attempt;
 
   private long requestBytes;
 
@@ -154,30 +154,27 @@ final class UnaryCall<Q, R> extends EventLoopCall
       require(charge, PENDING_BYTES + requestBytes);
     }
     request = decoded;
-    if (isFromGoClient && environment.repeats().isActive()) {
-      isCaptive =
-          environment.repeats().arrived(remoteAddress(), message.hashCode(), remainingNanos());
+    if (isFromGoClient && environment.pacer().isActive()) {
+      attempt = Attempt.begin(environment.pacer(), message.hashCode(), remainingNanos());
     }
   }
 
   @Override
   public boolean triesOtherMembers() {
-    if (isFromGoClient
-        && !isCaptive
-        && environment.repeats().isActive()
-        && environment.repeats().isCaptive(remoteAddress())) {
-      isCaptive = true;
-    }
-    return isFromGoClient && !isCaptive;
+    return isFromGoClient && (attempt == null || attempt.mayBeRefused());
   }
 
   @Override
   public Status statusOf(Throwable failure) {
     Status status = super.statusOf(failure);
-    if (status.getCode() != Status.Code.DEADLINE_EXCEEDED || !triesOtherMembers()) {
+    if (status.getCode() != Status.Code.DEADLINE_EXCEEDED || !isFromGoClient) {
       return status;
     }
-    environment.repeats().refused();
+    if (attempt != null) {
+      attempt.refused(environment.pacer());
+    } else {
+      environment.pacer().activate();
+    }
     return StatusMapping.redirected();
   }
 

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * until the call ends.
  */
 abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.EndlessCall {
+  /** A stream that is due for a longer wait has kept coming back for over half a second. */
+  private static final long WAIT_NANOS_MAX = 125_000_000;
 
   /**
    * The store's watch stream. It is null if the store refused to open the stream, in which case the
@@ -44,6 +46,9 @@ abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.
    * queues the call. The event loop then reads the flag.
    */
   private volatile boolean draining;
+
+  private boolean isNew = true;
+  private boolean isSentAway;
 
   WatchStreamCall(CallEnvironment environment, ServerCall<Bytes, Reply> call, Metadata headers) {
     super(environment, call, headers);
@@ -91,7 +96,11 @@ abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.
   @Override
   public final void receive(Bytes message) {
     WatchStream watchers = stream;
-    if (watchers == null) {
+    if (isNew) {
+      isNew = false;
+      isSentAway = isFromGoClient && !environment.isServing() && trySendAway(message.hashCode());
+    }
+    if (watchers == null || isSentAway) {
       return;
     }
     switch (WatchCommand.parse(message)) {
@@ -104,6 +113,19 @@ abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.
     }
     requestTaken();
     proceed();
+  }
+
+  /**
+   * A new stream has nothing to lose. But one that finds no other member stays, because only a
+   * registered watcher is safe from a compaction.
+   */
+  private boolean trySendAway(int content) {
+    if (environment.pacer().waitNanos(content, Long.MAX_VALUE) > WAIT_NANOS_MAX) {
+      return false;
+    }
+    environment.pacer().refused(content, Long.MAX_VALUE);
+    sendAway(StatusMapping.streamRedirected());
+    return true;
   }
 
   @Override

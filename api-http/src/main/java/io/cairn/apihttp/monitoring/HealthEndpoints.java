@@ -52,7 +52,12 @@ public final class HealthEndpoints {
   private static final String LINEARIZABLE_READ = "linearizable_read";
   private static final String NOT_SERVING = "the member cannot serve; its log says why";
   private static final String NO_LEADER = "RAFT NO LEADER";
-  private static final long RECHECK_NANOS = 100_000_000;
+
+  /**
+   * A probe waits this long for a member that cannot serve, as in etcd. A balancer may close all
+   * connections after a failed probe, so its own timeout decides how soon that happens.
+   */
+  private static final long WAIT_NANOS = 7_000_000_000L;
 
   private final Startup startup;
   private final PluginRegistry plugins;
@@ -145,9 +150,7 @@ public final class HealthEndpoints {
           services.store(),
           response);
     }
-    if (results.isDone()) {
-      return;
-    }
+
     String whileStarting = path.startsWith("/livez") ? null : STARTING;
     checks.forEach((name, check) ->
         running.put(
@@ -159,16 +162,19 @@ public final class HealthEndpoints {
         _ -> results.complete(running));
   }
 
-  /** A balancer sends no second probe while its first one waits, so that one must tell it. */
   private static <T extends @Nullable Object> void completeIfSick(
       CompletableFuture<T> probe, T verdict, StoreService store, HttpResponder response) {
-    if (store.isServing()) {
-      Future<?> next =
-          response.schedule(() -> completeIfSick(probe, verdict, store, response), RECHECK_NANOS);
-      var _ = probe.whenComplete((_, _) -> next.cancel(false));
-    } else {
-      probe.complete(verdict);
-    }
+    Future<?> next =
+        response.schedule(
+            () -> {
+              if (store.isServing()) {
+                completeIfSick(probe, verdict, store, response);
+              } else {
+                probe.complete(verdict);
+              }
+            },
+            WAIT_NANOS);
+    var _ = probe.whenComplete((_, _) -> next.cancel(false));
   }
 
   private void report(
@@ -279,9 +285,7 @@ public final class HealthEndpoints {
   }
 
   private static CompletionStage<@Nullable String> read(StoreService store, boolean serializable) {
-    if (!serializable && !store.isServing()) {
-      return done(NOT_SERVING);
-    }
+
     RangeRequest first =
         new RangeRequest(
             KeyRange.ALL,
@@ -296,7 +300,9 @@ public final class HealthEndpoints {
             0,
             0,
             0);
-    return passes(store.kv().range(Caller.LOCAL, first), _ -> null);
+    return passes(store.kv().range(Caller.LOCAL, first), _ -> null)
+        .thenApply(failure ->
+            failure == null || serializable || store.isServing() ? failure : NOT_SERVING);
   }
 
   private static <T> CompletionStage<@Nullable String> passes(

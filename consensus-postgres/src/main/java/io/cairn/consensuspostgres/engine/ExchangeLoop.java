@@ -157,7 +157,7 @@ final class ExchangeLoop {
     }
     long now = environment.time().nanos();
     proposals.drain(reads.arrived);
-    proposals.expire(now);
+    proposals.expire(now, !applier.hasRoom());
     reads.expire(now);
     outage.tick();
     Head known = head;
@@ -239,7 +239,7 @@ final class ExchangeLoop {
       return new Request.Append(founders.size(), BatchFormat.encode(founders), true, 0, 0);
     }
     Request.Append campaign = election.campaign(known, applier.point());
-    return campaign != null || !proposals.hasWaiting() ? campaign : proposals.send(sequence + 1);
+    return campaign != null || !proposals.hasSendable() ? campaign : proposals.send(sequence + 1);
   }
 
   private void exchange(Request.@Nullable Append append, int bytesMax) {
@@ -322,7 +322,7 @@ final class ExchangeLoop {
     proposals.settle(response.receipt());
     // While the database's disk is full, an exchange that appends nothing may still succeed. So the
     // outage is considered over only if this exchange had a batch, or if no proposal is waiting.
-    if (hadAppend || !proposals.hasWaiting()) {
+    if (hadAppend || !proposals.hasSendable()) {
       outage.ended(hadAppend);
     }
     AppliedPoint applied = applier.point();

@@ -25,6 +25,10 @@ final class PendingProposal {
     return proposal != null && proposal.isRecalled();
   }
 
+  boolean isHeld() {
+    return proposal != null && proposal.isHeld();
+  }
+
   boolean isResolved() {
     return proposal == null;
   }

@@ -55,8 +55,12 @@ final class Proposals {
     inbox.drainTo(waiting, reads);
   }
 
-  boolean hasWaiting() {
-    return !waiting.isEmpty();
+  /** Drops recalled proposals from the front, and returns whether the next one may be sent. */
+  boolean hasSendable() {
+    while (!waiting.isEmpty() && waiting.getFirst().isRecalled()) {
+      drop(waiting.removeFirst(), DropReason.NO_LEADER);
+    }
+    return !waiting.isEmpty() && !waiting.getFirst().isHeld();
   }
 
   boolean isInDoubt() {
@@ -64,20 +68,21 @@ final class Proposals {
   }
 
   /**
-   * Builds the next batch from the waiting proposals. {@code sequence} identifies the exchange that
-   * will carry the batch.
+   * Builds the next batch after {@link #hasSendable} has returned true. {@code sequence} identifies
+   * the exchange that will carry the batch.
    */
   Request.Append send(long sequence) {
     InvariantViolation.check(!isInDoubt(), "at most one batch has an unknown outcome");
     inDoubt = new ArrayList<>();
     doubtfulSequence = sequence;
     List<Entry> entries = new ArrayList<>();
-    for (long room = Scale.bytes(BATCH_BYTES); room > 0 && hasWaiting(); ) {
+    long room = Scale.bytes(BATCH_BYTES);
+    do {
       PendingProposal next = waiting.removeFirst();
       inDoubt.add(next);
       entries.add(next.entry);
       room -= next.entry.payload().length();
-    }
+    } while (room > 0 && hasSendable());
     return new Request.Append(entries.size(), BatchFormat.encode(entries), false, 0, 0);
   }
 
@@ -138,17 +143,21 @@ final class Proposals {
     }
   }
 
-  /** Drops the proposals whose deadline has passed, and unsent ones that are recalled. */
-  void expire(long nowNanos) {
-    while (!appended.isEmpty() && expire(appended.getFirst().proposals(), nowNanos)) {
+  /**
+   * Drops the proposals whose deadline has passed, and unsent ones that are recalled.
+   *
+   * @param isApplierFull whether appended proposals wait for the state machine, and not for the
+   *     journal
+   */
+  void expire(long nowNanos, boolean isApplierFull) {
+    while (!isApplierFull
+        && !appended.isEmpty()
+        && expire(appended.getFirst().proposals(), nowNanos)) {
       appended.removeFirst();
     }
     var _ = expire(inDoubt, nowNanos);
-    while (hasWaiting() && nowNanos - waiting.getFirst().deadlineNanos >= 0) {
-      drop(waiting.removeFirst(), DropReason.TIMED_OUT);
-    }
     waiting.removeIf(pending -> {
-      if (pending.isRecalled()) {
+      if (nowNanos - pending.deadlineNanos >= 0 || pending.isRecalled()) {
         drop(pending, DropReason.NO_LEADER);
       }
       return pending.isResolved();
@@ -172,7 +181,7 @@ final class Proposals {
   void stop() {
     skipThrough(Long.MAX_VALUE);
     inDoubt.forEach(pending -> drop(pending, DropReason.TIMED_OUT));
-    while (hasWaiting()) {
+    while (!waiting.isEmpty()) {
       drop(waiting.removeFirst(), DropReason.STOPPED);
     }
   }

@@ -17,14 +17,6 @@ import org.jspecify.annotations.Nullable;
  * together, each follower therefore gets them in one append.
  */
 final class Replication {
-  /**
-   * A leader counts as stalled once it has applied nothing for this many election timeouts. Under
-   * load, a single sync of a slow disk can take longer than one timeout. With a lower limit, such a
-   * sync would trigger a leadership transfer. The next leader's disk is no faster, so the transfers
-   * would keep repeating.
-   */
-  private static final int STALL_TIMEOUTS = 5;
-
   private final CoreState state;
 
   Replication(CoreState state) {
@@ -108,9 +100,6 @@ final class Replication {
       if (!heardFromQuorum(leader)) {
         state.becomeFollower(state.term, 0);
         return;
-      }
-      if (isStalled(leader) && leader.transferTo == 0) {
-        chooseSuccessor(leader);
       }
     }
     if (leader.transferTo != 0 && ++leader.transferElapsed >= state.settings.electionTicks()) {
@@ -393,21 +382,6 @@ final class Replication {
       progress.active = false;
     }
     return heard >= state.configuration.quorum();
-  }
-
-  /**
-   * Whether this member has applied nothing for {@link #STALL_TIMEOUTS} election timeouts, although
-   * committed entries are waiting. In that case the log's disk or the storage engine is hanging.
-   * The rest of the cluster keeps working, but this member cannot respond to its clients or expire
-   * leases.
-   */
-  private boolean isStalled(Leader leader) {
-    boolean lacksCommitted = state.applied < state.commit;
-    boolean isStuck = lacksCommitted && leader.appliedAtLastCheck == state.applied;
-    leader.checksWithoutProgress =
-        isStuck ? Math.min(leader.checksWithoutProgress + 1, STALL_TIMEOUTS) : 0;
-    leader.appliedAtLastCheck = lacksCommitted ? state.applied : -1;
-    return leader.checksWithoutProgress == STALL_TIMEOUTS;
   }
 
   /** Begins to transfer leadership to the best successor, if there is one. */

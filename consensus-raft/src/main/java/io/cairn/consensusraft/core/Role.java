@@ -108,15 +108,6 @@ sealed interface Role {
      */
     long pendingBytes;
 
-    /**
-     * The applied index at the leader's last stall check, or -1 if all committed entries had been
-     * applied by then.
-     */
-    long appliedAtLastCheck = -1;
-
-    /** The number of consecutive checks in which the applied index has not advanced. */
-    int checksWithoutProgress;
-
     /** Records that clients of {@code member} are waiting for entry {@code index} to commit. */
     void awaitedBy(long member, long index) {
       Progress progress = find(member);
@@ -152,8 +143,7 @@ sealed interface Role {
       copy.transferElapsed = transferElapsed;
       copy.heartbeatElapsed = heartbeatElapsed;
       copy.pendingBytes = pendingBytes;
-      copy.appliedAtLastCheck = appliedAtLastCheck;
-      copy.checksWithoutProgress = checksWithoutProgress;
+
       return copy;
     }
 
@@ -167,9 +157,7 @@ sealed interface Role {
           .add(triedLast)
           .add(transferTo == 0 ? 0 : transferElapsed)
           .add(heartbeatElapsed)
-          .add(pendingBytes)
-          .add(appliedAtLastCheck)
-          .add(checksWithoutProgress);
+          .add(pendingBytes);
       followers.forEach(progress -> progress.addTo(print));
     }
   }

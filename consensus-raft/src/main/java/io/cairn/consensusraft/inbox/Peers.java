@@ -81,4 +81,9 @@ public final class Peers {
   public boolean isConnected(long member) {
     return network.connectedNanos(member) != PeerNetwork.DISCONNECTED;
   }
+
+  /** The age of the connection to {@code member}, or {@link PeerNetwork#DISCONNECTED}. */
+  public long connectedNanos(long member) {
+    return network.connectedNanos(member);
+  }
 }

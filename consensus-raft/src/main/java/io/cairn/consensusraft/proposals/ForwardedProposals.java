@@ -19,11 +19,10 @@ import java.util.TreeMap;
 /**
  * Proposals that other members forward to this member while it is the leader.
  *
- * <p>Each member numbers its proposals and sends each number once. The leader ignores a proposal
- * unless its number exceeds all earlier numbers from that member. So a proposal enters this log at
- * most once, and the leader has to remember only one number per running member. The leader sends no
- * refusal for an ignored proposal, because it cannot tell whether that proposal was appended
- * earlier.
+ * <p>Each member numbers its proposals. The leader ignores a proposal unless its number exceeds all
+ * earlier numbers from that member. So a proposal enters this log at most once, and the leader has
+ * to remember only one number per running member. The leader sends no refusal for an ignored
+ * proposal, because it cannot tell whether that proposal was appended earlier.
  */
 @OnLane("raft")
 public final class ForwardedProposals {

@@ -22,4 +22,12 @@ public record PendingProposal(Object origin, long deadline) {
   public boolean isOver(long now) {
     return deadline - now <= 0;
   }
+
+  boolean isRecalled() {
+    return origin instanceof Proposal command && command.isRecalled();
+  }
+
+  boolean isHeld() {
+    return origin instanceof Proposal command && command.isHeld();
+  }
 }

@@ -12,6 +12,7 @@ import io.cairn.consensusraft.wire.PeerMessage;
 import io.cairn.spi.consensus.Proposal;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Scale;
+import io.cairn.spi.network.PeerNetwork;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
@@ -19,18 +20,20 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The proposals that this process has forwarded to the leader of a term.
  *
- * <p>Each proposal is sent once, to one leader, with a unique number. When the leader replicates
- * the resulting entry, this member recognizes its proposal by that number. The terms of the log
- * never decrease: once an entry of a later term is committed, no further entry of an earlier term
- * will be. An outstanding proposal from an earlier term is then known to be lost. So is a proposal
- * whose successor is committed, because a leader appends them in order. There is one exception. If
- * an entry arrives without a proposal number, it could have come from any outstanding proposal of
- * its term. The outcome of all those proposals then remains unknown.
+ * <p>Each proposal goes to one leader with a unique number, which the leader takes at most once.
+ * When the leader replicates the resulting entry, this member recognizes its proposal by that
+ * number. The terms of the log never decrease: once an entry of a later term is committed, no
+ * further entry of an earlier term will be. An outstanding proposal from an earlier term is then
+ * known to be lost. So is a proposal whose successor is committed, because a leader appends them in
+ * order. There is one exception. If an entry arrives without a proposal number, it could have come
+ * from any outstanding proposal of its term. The outcome of all those proposals then remains
+ * unknown.
  */
 @OnLane("raft")
 public final class ProposalForwarder {
@@ -67,7 +70,10 @@ public final class ProposalForwarder {
 
     boolean isInWindow = true;
 
-    Sent(PendingProposal proposal, long term, long deadlineMin) {
+    long sentNanos;
+
+    Sent(PendingProposal proposal, long term, long sentNanos, long deadlineMin) {
+      this.sentNanos = sentNanos;
       this.deadline = proposal.isOver(deadlineMin) ? deadlineMin : proposal.deadline();
       this.proposal = proposal;
       this.term = term;
@@ -119,7 +125,12 @@ public final class ProposalForwarder {
    * Forwards waiting proposals to the leader of {@code term} until the send window is full. None of
    * them times out before {@code deadlineMin}.
    */
-  public void send(Deque<PendingProposal> waiting, long leader, long term, long deadlineMin) {
+  public void send(
+      Supplier<@Nullable PendingProposal> waiting,
+      long leader,
+      long term,
+      long now,
+      long deadlineMin) {
     if (windowTerm != term) {
       windowTerm = term;
       windowBytes = 0;
@@ -127,9 +138,35 @@ public final class ProposalForwarder {
     }
     // The leader's connection may return before this member's own. The network would drop the
     // proposals meanwhile, and their outcome would be unknown.
-    while (!waiting.isEmpty() && windowOpen() && peers.isConnected(leader)) {
-      peers.send(leader, next(waiting, deadlineMin));
+    while (windowOpen() && peers.isConnected(leader)) {
+      long first = nextSequence;
+      List<PeerMessage.Item> items = next(waiting, now, deadlineMin);
+      if (items.isEmpty()) {
+        return;
+      }
+      peers.send(leader, new PeerMessage.Forward(term, boot, first, items));
     }
+  }
+
+  /**
+   * Sends the proposals again that went to the same leader over an earlier connection. They keep
+   * their numbers, so the leader ignores those that had arrived.
+   */
+  void repeatLost(long leader, long term, long now) {
+    long connectedNanos = peers.connectedNanos(leader);
+    if (connectedNanos == PeerNetwork.DISCONNECTED) {
+      return;
+    }
+    sent.forEach((sequence, lost) -> {
+      if (lost.term == term
+          && now - lost.sentNanos > connectedNanos
+          && !lost.proposal.isRecalled()
+          && !lost.proposal.isHeld()) {
+        lost.sentNanos = now;
+        peers.send(
+            leader, new PeerMessage.Forward(term, boot, sequence, List.of(itemOf(lost.proposal))));
+      }
+    });
   }
 
   private boolean windowOpen() {
@@ -137,23 +174,23 @@ public final class ProposalForwarder {
         || (windowCount < Scale.count(WINDOW_COUNT) && windowBytes < WINDOW_BYTES);
   }
 
-  private PeerMessage.Forward next(Deque<PendingProposal> waiting, long deadlineMin) {
-    long first = nextSequence;
+  private List<PeerMessage.Item> next(
+      Supplier<@Nullable PendingProposal> waiting, long now, long deadlineMin) {
     List<PeerMessage.Item> items = new ArrayList<>();
     for (long bytes = 0;
         bytes < FORWARD_BYTES && items.size() < Scale.count(FORWARD_COUNT) && windowOpen();
         bytes += items.getLast().payload().length()) {
-      PendingProposal proposal = waiting.pollFirst();
+      PendingProposal proposal = waiting.get();
       if (proposal == null) {
         break;
       }
       items.add(itemOf(proposal));
-      sent.put(nextSequence++, new Sent(proposal, windowTerm, deadlineMin));
+      sent.put(nextSequence++, new Sent(proposal, windowTerm, now, deadlineMin));
       windowCount++;
       blockedTicks = 0;
       windowBytes += proposal.weight();
     }
-    return new PeerMessage.Forward(windowTerm, boot, first, items);
+    return items;
   }
 
   private static PeerMessage.Item itemOf(PendingProposal proposal) {

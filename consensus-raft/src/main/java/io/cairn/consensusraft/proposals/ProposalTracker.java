@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>waiting: not yet in any log</td><td>in the local log, when this member leads; sent, when
  * another
  *     member leads; dropped at its deadline</td></tr>
- * <tr><td>held: refused temporarily</td><td>waiting, at the next tick or change of leader</td></tr>
+ * <tr><td>held: refused temporarily, or held by its proposer</td><td>waiting, at the next tick or change of leader</td></tr>
  * <tr><td>sent to the leader of a term ({@link ProposalForwarder})</td><td>applied, when its entry
  * arrives; held, when that leader refuses; waiting, when an entry of a later term is committed and
  * the proposal's entry has not arrived; dropped with an unknown outcome at its deadline</td></tr>
@@ -191,6 +191,11 @@ public final class ProposalTracker {
     }
   }
 
+  /** Keeps a new proposal from the core until its proposer releases it. */
+  public void hold(Proposal proposal) {
+    held.addLast(waitingOf(proposal));
+  }
+
   /** Allows proposals that were refused temporarily to be tried again. */
   public void retry() {
     waiting.addAll(held);
@@ -210,7 +215,26 @@ public final class ProposalTracker {
       return;
     }
     // A proposal that has long waited for a leader still needs time to learn its outcome.
-    proposalForwarder.send(waiting, role.leader(), role.term(), time.nanos() + timeoutNanos / 2);
+    long now = time.nanos();
+    proposalForwarder.send(
+        this::pollWanted, role.leader(), role.term(), now, now + timeoutNanos / 2);
+  }
+
+  /**
+   * The only way from {@code waiting} into a log or a message, which no recalled proposal takes.
+   */
+  private @Nullable PendingProposal pollWanted() {
+    while (!waiting.isEmpty()) {
+      PendingProposal next = waiting.removeFirst();
+      if (next.isRecalled()) {
+        drop(inbox, next.origin(), DropReason.NO_LEADER);
+      } else if (next.isHeld()) {
+        held.addLast(next);
+      } else {
+        return next;
+      }
+    }
+    return null;
   }
 
   /**
@@ -227,7 +251,7 @@ public final class ProposalTracker {
     List<Bytes> payloads = new ArrayList<>();
     List<Proposal> proposals = new ArrayList<>();
     List<Input> inputs = new ArrayList<>();
-    for (PendingProposal proposal : waiting) {
+    for (PendingProposal proposal = pollWanted(); proposal != null; proposal = pollWanted()) {
       unparked.put(proposal.origin(), proposal.deadline());
       if (proposal.origin() instanceof RaftRequests.Change change) {
         inputs.add(change.toInput(core.self()));
@@ -236,7 +260,6 @@ public final class ProposalTracker {
         payloads.add(proposals.getLast().payload());
       }
     }
-    waiting.clear();
     if (!proposals.isEmpty()) {
       inputs.add(new Input.Propose(0, payloads, proposals));
     }
@@ -256,11 +279,20 @@ public final class ProposalTracker {
     }
   }
 
-  /** Drops the proposals whose deadline has passed. */
+  /**
+   * Drops the proposals whose deadline has passed, and repeats those that a connection has lost.
+   */
   public void expire(long now) {
     expire(waiting, now);
     expire(held, now);
-    proposalForwarder.expire(now, origin -> drop(inbox, origin, DropReason.TIMED_OUT));
+    // While committed entries wait for a busy state machine, any sent proposal may be among them.
+    if (!core.awaitsApplied()) {
+      proposalForwarder.expire(now, origin -> drop(inbox, origin, DropReason.TIMED_OUT));
+    }
+    RoleView role = core.role();
+    if (role.kind() != RoleKind.LEADER && role.leader() != 0) {
+      proposalForwarder.repeatLost(role.leader(), role.term(), now);
+    }
     for (Iterator<Displaced> i = displaced.iterator(); i.hasNext(); ) {
       Displaced lost = i.next();
       if (lost.deadline - now <= 0) {
@@ -268,9 +300,8 @@ public final class ProposalTracker {
         end(lost.origin, DropReason.TIMED_OUT);
       }
     }
-    // Once an entry has been passed to the state machine, its proposer will get a response when the
-    // entry is applied. The deadline can therefore be dropped.
-    while (!deadlines.isEmpty() && deadlines.getFirst().lastIndex <= core.handedOut()) {
+    // The proposer of a committed entry will get its response, however long applying takes.
+    while (!deadlines.isEmpty() && deadlines.getFirst().lastIndex <= role.commit()) {
       deadlines.removeFirst();
     }
     while (!deadlines.isEmpty() && deadlines.getFirst().deadline - now <= 0) {
@@ -296,9 +327,7 @@ public final class ProposalTracker {
 
   private void expire(Deque<PendingProposal> queue, long now) {
     queue.removeIf(proposal -> {
-      boolean over =
-          proposal.isOver(now)
-              || (proposal.origin() instanceof Proposal command && command.isRecalled());
+      boolean over = proposal.isOver(now) || proposal.isRecalled();
       if (over) {
         drop(inbox, proposal.origin(), DropReason.NO_LEADER);
       }

@@ -252,7 +252,7 @@ final class RaftLoop {
         ticked.add(new Input.ReadsExpired(expired));
       }
       ticked.add(new Input.Tick());
-      if (slowDisk.tick(now) && core.successor() != 0) {
+      if (slowDisk.tick(now, core.applied(), core.handedOut()) && core.successor() != 0) {
         events.warn(
             "transferring leadership, because this member's log is much slower than the others';"
                 + " check its disk",
@@ -293,6 +293,8 @@ final class RaftLoop {
       case Proposal proposal -> {
         if (proposal.payload().length() > limits.payloadBytesMax()) {
           ProposalTracker.drop(inbox, proposal, DropReason.OVERLOADED);
+        } else if (proposal.isHeld()) {
+          ownProposals.hold(proposal);
         } else {
           proposalBatcher.add(proposal);
         }

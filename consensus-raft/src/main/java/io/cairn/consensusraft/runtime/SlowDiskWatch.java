@@ -43,6 +43,7 @@ final class SlowDiskWatch {
 
   private long awaitedSince;
   private long commit;
+  private long handedOutAtLastTick;
   private boolean wasSlowInTick;
   private int slowTicks;
   private int restTicks;
@@ -74,13 +75,16 @@ final class SlowDiskWatch {
   }
 
   /** Called once per heartbeat interval. Returns whether leadership should be transferred. */
-  boolean tick(long now) {
+  boolean tick(long now, long applied, long handedOut) {
+    // A successor has the same long command to apply, and could renew no lease meanwhile.
+    boolean isBusy = applied < handedOutAtLastTick;
+    handedOutAtLastTick = handedOut;
     if (wasSlowInTick || (awaited != 0 && now - awaitedSince >= LAG_NANOS)) {
       slowTicks++;
     }
     wasSlowInTick = false;
     restTicks = Math.max(0, restTicks - 1);
-    if (slowTicks < SLOW_TICKS || restTicks > 0) {
+    if (slowTicks < SLOW_TICKS || restTicks > 0 || isBusy) {
       return false;
     }
     slowTicks = 0;

@@ -243,6 +243,31 @@ final class ProposalTrackerTest {
   }
 
   @Test
+  void lostProposalIsNotSentAgainOnceItsCallerHasLeft() {
+    follow(3);
+    Command forwarded = sent("forwarded");
+    Command displaced = taken("displaced");
+    own.entriesLost(List.of(new Dropped(displaced, Effects.DropReason.DISPLACED, 5, 2)));
+    forwarded.isRecalled = true;
+    displaced.isRecalled = true;
+
+    assertThat(own.originOf(entry(5, 4, null))).isNull();
+    follow(4);
+
+    assertThat(forwarded.dropped).isEqualTo(DropReason.NO_LEADER);
+    assertThat(displaced.dropped).isEqualTo(DropReason.NO_LEADER);
+  }
+
+  @Test
+  void newLeaderDoesNotAppendARecalledProposal() {
+    Command command = sent("waits for a leader");
+    command.isRecalled = true;
+
+    assertThat(own.unpark()).isEmpty();
+    assertThat(command.dropped).isEqualTo(DropReason.NO_LEADER);
+  }
+
+  @Test
   void stopAnswersAllProposals() {
     Command waiting = sent("waits for a leader");
     follow(3);

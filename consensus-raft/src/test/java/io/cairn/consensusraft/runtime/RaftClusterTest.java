@@ -52,6 +52,43 @@ final class RaftClusterTest {
   }
 
   @Test
+  void proposalThatIsLostWithItsConnectionIsRepeatedWhileItsCallerWaits() {
+    RaftCluster cluster = new RaftCluster(SEED, 3);
+    Member follower = cluster.follower();
+    cluster.network.lose(100);
+    Command left = follower.propose();
+    Command awaited = follower.propose();
+    cluster.world.passMillis(1);
+
+    left.isRecalled = true;
+    cluster.network.lose(0);
+    applied(cluster, awaited);
+    cluster.world.passMillis(1_000);
+
+    assertThat(follower.machine().applied())
+        .containsOnlyOnce(awaited.text)
+        .doesNotContain(left.text);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void heldProposalWaitsOutsideTheLog(boolean isOnLeader) {
+    RaftCluster cluster = new RaftCluster(SEED, 3);
+    Member member = isOnLeader ? cluster.leader() : cluster.follower();
+    Command expired = member.propose();
+    Command released = member.propose();
+    expired.isHeld = true;
+    released.isHeld = true;
+    cluster.world.passMillis(1_000);
+
+    released.isHeld = false;
+    cluster.world.passMillis(60_000);
+
+    assertThat(member.machine().applied()).contains(released.text).doesNotContain(expired.text);
+    assertThat(expired.dropped).isEqualTo(DropReason.NO_LEADER);
+  }
+
+  @Test
   void leaderStaysIfAllDisksAreSlowOrItsOwnRecovers() {
     RaftCluster cluster = new RaftCluster(SEED, 3);
     Member leader = cluster.leader();

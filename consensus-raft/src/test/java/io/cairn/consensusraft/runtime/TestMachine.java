@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 public final class TestMachine implements StateMachine {
   /** A command as text, with its outcome. */
   public static final class Command implements Proposal {
+    boolean isRecalled;
+    boolean isHeld;
     final String text;
     private final Bytes payload;
     long appliedAt;
@@ -34,6 +36,16 @@ public final class TestMachine implements StateMachine {
     @Override
     public Bytes payload() {
       return payload;
+    }
+
+    @Override
+    public boolean isRecalled() {
+      return isRecalled;
+    }
+
+    @Override
+    public boolean isHeld() {
+      return isHeld;
     }
 
     @Override

@@ -68,6 +68,13 @@ public final class AuthFacade implements AuthService {
 
   @Override
   public CompletableFuture<AuthResult> execute(Caller caller, AuthRequest request) {
+    // A client that has a needless password logs in before it reopens a stream. A stale response
+    // grants nothing, because each request is checked again.
+    if (request instanceof AuthRequest.Authenticate
+        && !isEnabled()
+        && !context.memberStatus().availability().isServing()) {
+      return StoreFutures.refused(new Reason.AuthNotEnabled());
+    }
     Reason refusal =
         request instanceof AuthRequest.Authenticate
             ? context.memberStatus().rejectionOfRead(caller)

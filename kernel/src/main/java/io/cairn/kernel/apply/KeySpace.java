@@ -98,6 +98,7 @@ public final class KeySpace {
   private final LongAdder puts = new LongAdder();
   private final LongAdder putBytes = new LongAdder();
   private final LongAdder deletions = new LongAdder();
+  private final LongAdder fetches = new LongAdder();
 
   /** Creates a key space whose current revision is {@code revision}. */
   public KeySpace(
@@ -423,6 +424,7 @@ public final class KeySpace {
    * continue meanwhile, because any later entry may depend on the result.
    */
   private void fetch(long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
+    fetches.increment();
     long published = recent.published().lastRevision();
     boolean old = false;
     boolean young = false;
@@ -455,6 +457,11 @@ public final class KeySpace {
     @Nullable Bytes[] found = new Bytes[1];
     records.read(new long[] {main}, new int[] {sub}, 1, found);
     return found[0];
+  }
+
+  /** The number of changes and reads of records so far. Any thread may call this method. */
+  long work() {
+    return puts.sum() + deletions.sum() + fetches.sum();
   }
 
   /** Reports the key space's operation counters. */

@@ -307,6 +307,11 @@ public final class ReplicatedState implements StateMachine {
     metrics.collect(sink);
   }
 
+  /** A number that grows while the member works, even within one long command. It takes no lock. */
+  public long work() {
+    return keys.work() + flush.commitCount();
+  }
+
   /** Returns the store's revision. The compactor uses it to estimate the write rate. */
   @Override
   public synchronized long revision() {

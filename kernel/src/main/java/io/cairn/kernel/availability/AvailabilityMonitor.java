@@ -3,8 +3,8 @@ package io.cairn.kernel.availability;
 
 import static io.cairn.kernel.availability.Symptoms.DOUBT;
 import static io.cairn.kernel.availability.Symptoms.ELECTION;
+import static io.cairn.kernel.availability.Symptoms.LASTING;
 import static io.cairn.kernel.availability.Symptoms.PROMPT;
-import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.PeerRequest;
@@ -12,7 +12,7 @@ import io.cairn.kernel.peer.PeerResponse;
 import io.cairn.kernel.request.Availability;
 import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.request.ServiceContext;
-import io.cairn.kernel.request.StoreFutures;
+import io.cairn.kernel.state.State;
 import io.cairn.spi.consensus.ConsensusStatus;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.environment.Lane;
@@ -33,17 +33,17 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("availability")
 public final class AvailabilityMonitor {
-  /**
-   * On a member that serves, a request may take this many request timeouts, as a huge deletion can.
-   */
+  /** On a member that serves, a request may take this many request timeouts. */
   private static final int TIMEOUTS_WHILE_SERVING = 10;
 
-  private static final int RELAPSE_TICKS = 10 * ELECTION;
+  /** A revision is recent for at least this long, and for at most twice as long. */
+  private static final int RECENT_TICKS = 10 * ELECTION;
 
   private final ServiceContext context;
   private final MemberStatus member;
   private final PeerCalls calls;
-  private final LongSupplier flushedIndex;
+  private final LongSupplier work;
+  private final LongSupplier loggedIndex;
   private final Lane lane;
   private final LazyLane logLane;
   private final long tickNanos;
@@ -56,26 +56,33 @@ public final class AvailabilityMonitor {
   /** The ticks between two observations. A sole member has little to decide, and rests longer. */
   private int stride = 1;
 
-  private long applied;
-  private long flushed;
-  private long unapplied;
-  private long unflushed;
+  private final Standstill idle = new Standstill();
+  private final Standstill unapplied = new Standstill();
+  private final Standstill unlogged = new Standstill();
   private long leaderless;
-  private long calm;
-  private long away;
-  private long served = RELAPSE_TICKS;
+
+  private long ticks;
+  private long recentRevision = 1;
+  private long nextRecentRevision = 1;
 
   // Exchanged between the lane and the network's threads. A lost update delays a report by a tick.
   private volatile boolean isPrompt;
   private volatile boolean isAsked;
 
-  /** Creates a monitor for a member whose engine has the entries up to {@code flushedIndex}. */
-  public AvailabilityMonitor(ServiceContext context, PeerCalls calls, LongSupplier flushedIndex) {
+  /**
+   * Creates a monitor.
+   *
+   * @param work grows while the state machine works on a command
+   * @param loggedIndex the last entry that is durable in this member's log
+   */
+  public AvailabilityMonitor(
+      ServiceContext context, PeerCalls calls, LongSupplier work, LongSupplier loggedIndex) {
     this.context = context;
     this.member = context.memberStatus();
     this.calls = calls;
     this.read = new Trial(context.barrier()::pass);
-    this.flushedIndex = flushedIndex;
+    this.work = work;
+    this.loggedIndex = loggedIndex;
     this.lane = context.scheduler().lane("availability");
     this.logLane = new LazyLane(context.scheduler(), "availability-log");
     this.tickNanos = context.options().electionMillis() * 1_000_000L / ELECTION;
@@ -117,84 +124,90 @@ public final class AvailabilityMonitor {
 
   private void tick() {
     Availability before = member.availability();
-    Availability next = observe(before).decide();
+    ConsensusStatus status = context.consensus().status();
+    observeProgress(status);
+    Availability next = examine(before, status, boundRequests(before));
     tickLater();
-    if (next.isServing()) {
-      served = away > 0 ? 0 : served + 1;
-      away = 0;
-    } else {
-      away++;
-    }
     if (!next.equals(before)) {
       member.availability(next);
-      if (next.abandonsWrites() && !before.abandonsWrites()) {
-        handOver();
+      if (before.isServing() && !next.isServing()) {
+        member.moveWatches(recentRevision);
       }
       // The log may be on the disk that hangs.
       logLane.execute(() -> AvailabilityReport.log(context.log(), before, next));
     }
+    if (status.leadership().self() && stuckTicks() > 0 && stuckTicks() % LASTING == 0) {
+      handOver();
+    }
   }
 
-  private Symptoms observe(Availability current) {
-    long timeout = ticksOf(context.options().requestTimeoutMillis());
+  private void observeProgress(ConsensusStatus status) {
+    State state = context.statePublisher().state();
+    long applied = state.appliedIndex();
+    long logged = loggedIndex.getAsLong();
+    idle.tick(applied + work.getAsLong(), true);
+    unapplied.tick(applied, applied < status.committedIndex());
+    unlogged.tick(logged, logged < applied);
+    leaderless = status.leadership().leader() == 0 ? leaderless + 1 : 0;
+    if (ticks++ % RECENT_TICKS == 0) {
+      recentRevision = nextRecentRevision;
+      nextRecentRevision = state.revision();
+    }
+  }
+
+  /** For how long committed entries have waited, and no work has been done. */
+  private long stuckTicks() {
+    return Math.min(unapplied.ticks(), idle.ticks());
+  }
+
+  /** Fails the requests that should wait no longer, and returns whether others are slow. */
+  private boolean boundRequests(Availability current) {
+    long timeout = Math.ceilDiv(context.options().requestTimeoutMillis() * 1_000_000L, tickNanos);
+    // The work on a long command does not count, because it brings each response nearer.
+    boolean isWorking =
+        unapplied.ticks() > 0 && idle.ticks() < Math.min(unapplied.ticks(), ELECTION);
     // Consensus gets the time to report a timeout first, because it knows more about the outcome.
-    boolean isSlow =
-        member
-            .waiting()
-            .tick(
-                current,
-                stride,
-                current.abandonsWrites() ? timeout + ELECTION : TIMEOUTS_WHILE_SERVING * timeout);
-    ConsensusStatus status = context.consensus().status();
-    observeProgress();
-    // A stuck state machine does not learn of a new leader.
-    boolean isOutdated = away > 0 && member.leadership().leader() != status.leadership().leader();
-    leaderless = member.leadership().leader() == 0 || isOutdated ? leaderless + 1 : 0;
-    // The engine is expected to lag by its flush interval.
-    long overdue = unflushed - ticksOf(context.options().flush().millis());
+    return member
+        .waiting()
+        .tick(
+            current,
+            isWorking ? 0 : stride,
+            current.isServing() ? TIMEOUTS_WHILE_SERVING * timeout : timeout + ELECTION);
+  }
+
+  private Availability examine(Availability current, ConsensusStatus status, boolean isSlow) {
     List<Long> voters = status.configuration().voters();
     boolean mayLeave = redirects && voters.size() > (voters.contains(member.memberId()) ? 1 : 0);
     boolean wasAsked = isAsked;
     isAsked = false;
-    if (mayLeave || wasAsked) {
-      read.tick(
-          wasAsked
-              || isSlow
-              || away > 0
-              || leaderless > 0
-              || (unapplied > 0 && status.committedIndex() > applied));
+    boolean reads = mayLeave || wasAsked;
+    boolean isWaiting = leaderless > 0 || unapplied.ticks() > 0;
+    if (reads) {
+      read.tick(wasAsked || isSlow || isWaiting || current.divertsRequests());
     }
-    isPrompt = (mayLeave || wasAsked) && read.isPrompt() && overdue < ELECTION / 2;
-    stride = mayLeave || wasAsked || leaderless > 0 ? 1 : ELECTION / 2;
+    isPrompt = reads && read.isPrompt() && unlogged.ticks() <= PROMPT;
+    stride = reads || isWaiting ? 1 : ELECTION / 2;
+    boolean doubts =
+        current.divertsRequests() || read.waited() >= DOUBT || unlogged.ticks() > PROMPT;
+    Symptoms.Peers peers = reports.tick(voters, (mayLeave && doubts) || stuckTicks() >= ELECTION);
     if (!mayLeave) {
-      return Symptoms.withoutAlternative(leaderless);
+      return new Symptoms(0, 0, 0, 0, 0, leaderless, peers).decide(Availability.FULL);
     }
     ping.tick(isSlow || read.waited() >= DOUBT);
-    calm = read.lag() < ELECTION ? calm + 1 : 0;
     return new Symptoms(
-        new Symptoms.Reads(read.waited(), read.lag(), calm),
-        reports.tick(voters, away > 0 || read.waited() >= DOUBT || overdue >= ELECTION / 2),
-        unapplied,
-        overdue,
-        leaderless,
-        away > 0 || status.leadership().self() || needsPing() ? ping.waited() : 0,
-        away,
-        served < RELAPSE_TICKS,
-        current.obstacle() == Availability.Obstacle.STALLED_DISK);
-  }
-
-  private void observeProgress() {
-    long nowApplied = context.statePublisher().state().appliedIndex();
-    long nowFlushed = flushedIndex.getAsLong();
-    unapplied = nowApplied == applied ? unapplied + 1 : 0;
-    unflushed = nowFlushed == flushed && nowFlushed < nowApplied ? unflushed + 1 : 0;
-    applied = nowApplied;
-    flushed = nowFlushed;
+            read.waited(),
+            read.lag(),
+            idle.ticks(),
+            unlogged.ticks(),
+            ping.waited(),
+            leaderless,
+            peers)
+        .decide(current);
   }
 
   /** With a shared log, a read does not show that a running leader can be reached. */
   private boolean needsPing() {
-    Leadership leadership = member.leadership();
+    Leadership leadership = context.consensus().status().leadership();
     return !context.consensus().needsMajority()
         && leadership.leader() != 0
         && !leadership.self()
@@ -205,7 +218,10 @@ public final class AvailabilityMonitor {
   private CompletableFuture<?> pingLeader() {
     if (needsPing()) {
       return calls
-          .ask(member.leadership().leader(), new PeerRequest.Soundness(), ELECTION * tickNanos)
+          .ask(
+              context.consensus().status().leadership().leader(),
+              new PeerRequest.Soundness(),
+              ELECTION * tickNanos)
           .toCompletableFuture();
     }
     return read.waited() >= DOUBT
@@ -216,25 +232,14 @@ public final class AvailabilityMonitor {
   /** A leader that applies nothing can neither renew new leases nor expire old ones. */
   private void handOver() {
     long successor = reports.findServing();
-    if (successor != 0 && context.consensus().status().leadership().self()) {
+    if (successor != 0) {
       var _ =
           context
               .consensus()
               .transferLeadership(successor)
-              .whenComplete((_, failure) -> {
-                if (failure != null) {
-                  context
-                      .log()
-                      .warn(
-                          "this member cannot serve, and could not transfer its leadership; restart"
-                              + " it",
-                          field("error", StoreFutures.cause(failure).toString()));
-                }
-              });
+              .whenComplete((_, failure) ->
+                  logLane.execute(
+                      () -> AvailabilityReport.logTransfer(context.log(), successor, failure)));
     }
-  }
-
-  private long ticksOf(int millis) {
-    return Math.ceilDiv(millis * 1_000_000L, tickNanos);
   }
 }

@@ -4,10 +4,12 @@ package io.cairn.kernel.availability;
 import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.kernel.request.Availability;
+import io.cairn.kernel.request.StoreFutures;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.plugin.HealthCheck.Problem;
 import io.cairn.spi.plugin.HealthCheck.Severity;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Explains a member's availability to its operator. */
 public final class AvailabilityReport {
@@ -37,11 +39,17 @@ public final class AvailabilityReport {
                   "This member cannot serve, and does not reach a majority of the members.",
                   "Check that the others run, the network between them, and their processor"
                       + " load."));
-      case BEHIND ->
+      case LAGGING ->
           List.of(
               new Problem(
                   severity,
-                  "This member cannot serve, because it does not keep up with the cluster.",
+                  "This member applies changes much later than the others.",
+                  "If this lasts, check its disk and its processor load."));
+      case STUCK ->
+          List.of(
+              new Problem(
+                  severity,
+                  "This member cannot serve, because it has stopped applying changes.",
                   "Check its disk, its processor load, and its connection to the leader or the"
                       + " database."));
     };
@@ -55,8 +63,12 @@ public final class AvailabilityReport {
       log.info("this member serves all clients again");
     }
     if (before.obstacle() == Availability.Obstacle.ISOLATED
-        && next.obstacle() == Availability.Obstacle.BEHIND) {
+        && next.obstacle() == Availability.Obstacle.STUCK) {
       log.info("this member reaches the others again, and will serve when it has caught up");
+      return;
+    }
+    if (!before.isServing() && next.obstacle() == Availability.Obstacle.LAGGING) {
+      log.info("this member is catching up");
       return;
     }
     for (Problem problem : problems(next)) {
@@ -64,6 +76,20 @@ public final class AvailabilityReport {
           "sending clients to other members",
           field("problem", problem.what()),
           field("remedy", problem.remedy()));
+    }
+  }
+
+  static void logTransfer(EventLog log, long successor, @Nullable Throwable failure) {
+    if (failure == null) {
+      log.warn(
+          "transferred leadership to a member that serves, because this one has stopped applying"
+              + " changes; check its disk",
+          field("to", Long.toHexString(successor)));
+    } else {
+      log.warn(
+          "this member has stopped applying changes, and could not transfer its leadership; restart"
+              + " it",
+          field("error", StoreFutures.cause(failure).toString()));
     }
   }
 }

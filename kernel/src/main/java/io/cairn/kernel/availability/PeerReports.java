@@ -25,7 +25,7 @@ final class PeerReports {
   private final long timeoutNanos;
   private final Map<Long, Peer> peers = new TreeMap<>();
   private long serving;
-  private long failing;
+  private long asked;
 
   PeerReports(PeerCalls calls, long self, long timeoutNanos) {
     this.calls = calls;
@@ -35,23 +35,28 @@ final class PeerReports {
 
   Symptoms.Peers tick(List<Long> voters, boolean asks) {
     peers.keySet().retainAll(voters);
+    asked = asks ? asked + 1 : 0;
     int heard = 0;
-    boolean isUnknown = false;
+
     for (long voter : voters) {
       PeerResponse report = voter == self ? null : poll(voter, asks);
       heard += voter == self || report != null ? 1 : 0;
-      isUnknown |= report != null && !(report instanceof PeerResponse.Serving);
     }
     boolean isMajority = heard > voters.size() / 2;
     serving = findServing() != 0 ? serving + 1 : 0;
-    failing = isMajority && serving == 0 && !isUnknown ? failing + 1 : 0;
-    return new Symptoms.Peers(isMajority, serving, failing, isUnknown);
+    return new Symptoms.Peers(isMajority, serving);
   }
 
-  /** Returns a voter that serves promptly, or 0. */
+  /**
+   * Returns a voter that serves promptly, or 0. A release before R6 shows only that it can be
+   * reached, so it counts once this member's doubt has outlasted an election.
+   */
   long findServing() {
     for (Map.Entry<Long, Peer> peer : peers.entrySet()) {
-      if (peer.getValue().report instanceof PeerResponse.Serving(boolean isPrompt) && isPrompt) {
+      PeerResponse report = peer.getValue().report;
+      if (report instanceof PeerResponse.Serving(boolean isPrompt)
+          ? isPrompt
+          : report != null && asked >= Symptoms.LASTING) {
         return peer.getKey();
       }
     }

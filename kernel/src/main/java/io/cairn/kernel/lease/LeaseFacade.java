@@ -74,7 +74,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
   private final long minTtlSeconds;
   private final LeaseMetrics metrics = new LeaseMetrics();
 
-  // For each open stream, the action that ends it if this member cannot serve it.
+  // For each open stream, the action that ends it if it lacks a required leader.
   private final Set<Runnable> streams = Collections.synchronizedSet(new LinkedHashSet<>());
 
   /**
@@ -211,24 +211,17 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
             ? new Caller(
                 caller.token(), caller.certificateName(), false, caller.viaGateway(), caller.call())
             : caller;
-    Reason refusal = memberStatus.availability().endOfRenewals(caller);
-    if (refusal == null) {
-      // A client that the former leader has sent here must be able to await the election.
-      refusal =
-          memberStatus.rejectionFor(
-              caller.call().triesOtherMembers() ? withoutLeaderRequirement : caller);
-    }
+    Reason refusal = memberStatus.rejectionOfStream(caller, memberStatus.rejectionFor(caller));
     if (refusal != null) {
       throw new StoreException(refusal);
     }
-    Runnable endIfUnavailable =
+    Runnable endIfLeaderless =
         () -> {
-          Reason reason = memberStatus.availability().endOfRenewals(caller);
-          if (reason != null) {
-            end.accept(reason);
+          if (memberStatus.availability().lacksLeaderFor(caller)) {
+            end.accept(new Reason.NoLeader());
           }
         };
-    streams.add(endIfUnavailable);
+    streams.add(endIfLeaderless);
 
     return new Renewals() {
       @Override
@@ -238,7 +231,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
 
       @Override
       public void close() {
-        streams.remove(endIfUnavailable);
+        streams.remove(endIfLeaderless);
       }
     };
   }

@@ -123,14 +123,16 @@ public final class LeaderForwarder {
       return;
     }
     Runnable again = () -> again(result, caller, work, untilNanos);
-    if (leads.getAsBoolean()) {
+    // A state machine that is busy or stuck learns of a new leader much later.
+    Leadership leadership = context.consensus().status().leadership();
+    if (leadership.self() && leads.getAsBoolean()) {
       // A former leader whose disk hangs would never finish the work.
       forwarded.add(again);
       var _ = result.whenComplete((_, _) -> forwarded.remove(again));
       work.locally(result, () -> retry(again));
       return;
     }
-    Leadership leadership = context.memberStatus().leadership();
+
     if (leadership.leader() == 0 || leadership.self()) {
       again.run();
       return;

@@ -7,35 +7,43 @@ import io.cairn.spi.store.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether this member can serve, and what follows for each kind of call. It decides only who is
- * asked: no response is correct because of it.
+ * Whether this member can serve. It decides only who is asked: no response is correct because of
+ * it.
  *
- * @param abandonsWrites whether writes that have left are reported with an unknown outcome, to
- *     clients that can go elsewhere
- * @param lacksLeader whether the member has been out of step with a leader for longer than an
- *     ordinary election takes
+ * @param lacksLeader whether the member has known no leader for longer than an ordinary election
+ *     takes
  * @param renews whether renewals can reach the leader, which they may from a member that is stuck
  */
-public record Availability(
-    Obstacle obstacle, boolean abandonsWrites, boolean lacksLeader, boolean renews) {
-  public static final Availability FULL = new Availability(Obstacle.NONE, false, false, true);
+public record Availability(Obstacle obstacle, boolean lacksLeader, boolean renews) {
+  public static final Availability FULL = new Availability(Obstacle.NONE, false, true);
 
-  /** What keeps a member from serving. */
+  /** The end of a stream after which its client opens another, unnoticed by the application. */
+  public static final Reason USE_ANOTHER_MEMBER =
+      new Reason.Refused(Refusal.UNAVAILABLE, "this member cannot serve; use another member");
+
+  /** Why clients are better off on another member. */
   public enum Obstacle {
     NONE,
-    /** The member still serves from memory, but will stop if its disk does not return. */
-    STALLED_DISK,
     /** Renewals do not reach a leader that can confirm them. */
     UNREACHABLE_LEADER,
-    /** Linearizable reads hang, and no majority responds. */
-    ISOLATED,
-    /** Linearizable reads hang here, but succeed on another member. */
-    BEHIND
+    /** The member completes its requests, but much later than another. */
+    LAGGING,
+    /** The member still serves from memory, but will stop if its disk does not return. */
+    STALLED_DISK,
+    /** Linearizable reads make no progress here, but succeed on another member. */
+    STUCK,
+    /** Linearizable reads make no progress, and no majority responds. */
+    ISOLATED
   }
 
   /** Whether linearizable reads and writes can succeed on this member. */
   public boolean isServing() {
-    return obstacle != Obstacle.ISOLATED && obstacle != Obstacle.BEHIND;
+    return obstacle != Obstacle.ISOLATED && obstacle != Obstacle.STUCK;
+  }
+
+  /** Whether new requests should go to another member. */
+  public boolean divertsRequests() {
+    return obstacle != Obstacle.NONE && obstacle != Obstacle.UNREACHABLE_LEADER;
   }
 
   /**
@@ -43,34 +51,14 @@ public record Availability(
    * repeat a refused request, so it must not have had any effect.
    */
   public @Nullable Reason refusalOfRequest(Caller caller) {
-    if (isServing() && obstacle != Obstacle.STALLED_DISK) {
-      return null;
-    }
-    if (caller.call().triesOtherMembers()) {
-      return new Reason.DeadlineExceeded(); // etcd's Go client repeats writes after no other error.
-    }
-    return !isServing() && caller.requireLeader() ? new Reason.NoLeader() : null;
-  }
-
-  /**
-   * Returns the reason to end a watch stream, or null. The first reason lets a client resume
-   * elsewhere unnoticed, whereas {@link Reason.NoLeader} reaches its application.
-   */
-  public @Nullable Reason endOfWatch(Caller caller) {
-    return endOfStream(caller, !isServing());
-  }
-
-  /** Returns the reason to end a stream of renewals, or null. */
-  public @Nullable Reason endOfRenewals(Caller caller) {
-    return renews ? null : endOfStream(caller, true);
-  }
-
-  private @Nullable Reason endOfStream(Caller caller, boolean isHindered) {
-    if (lacksLeader && caller.requireLeader()) {
-      return new Reason.NoLeader();
-    }
-    return isHindered && caller.call().triesOtherMembers()
-        ? new Reason.Refused(Refusal.UNAVAILABLE, "this member cannot serve; use another member")
+    // etcd's Go client repeats writes after no other error.
+    return divertsRequests() && caller.call().triesOtherMembers()
+        ? new Reason.DeadlineExceeded()
         : null;
+  }
+
+  /** Whether a stream ends with {@link Reason.NoLeader}, which reaches the application. */
+  public boolean lacksLeaderFor(Caller caller) {
+    return lacksLeader && caller.requireLeader();
   }
 }

@@ -11,6 +11,7 @@ import io.cairn.spi.store.ResponseHeader;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,7 @@ public final class MemberStatus {
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
   private final List<Runnable> withdrawalActions = new CopyOnWriteArrayList<>();
   private final List<Runnable> availabilityActions = new CopyOnWriteArrayList<>();
+  private final List<LongConsumer> watchMovers = new CopyOnWriteArrayList<>();
   private final WaitingRequests waiting = new WaitingRequests();
   // The apply lane writes `leadership` and `learner`. Any thread may read the fields below, which
   // need not be consistent with each other.
@@ -130,6 +132,28 @@ public final class MemberStatus {
   /** Registers an action to run after each change of the availability. It must not block. */
   public void whenAvailabilityChanges(Runnable action) {
     availabilityActions.add(action);
+  }
+
+  /** Sends away the watch streams that can resume from {@code recentRevision} or later. */
+  public void moveWatches(long recentRevision) {
+    watchMovers.forEach(mover -> mover.accept(recentRevision));
+  }
+
+  /** Registers the action that carries out {@link #moveWatches}. It must not block. */
+  public void whenWatchesMove(LongConsumer mover) {
+    watchMovers.add(mover);
+  }
+
+  /**
+   * Returns the refusal of a new stream, given that of a request. A stream that a member has sent
+   * away may await an election for as long as if it had stayed open.
+   */
+  public @Nullable Reason rejectionOfStream(Caller caller, @Nullable Reason ofRequest) {
+    return ofRequest instanceof Reason.NoLeader
+            && caller.call().triesOtherMembers()
+            && !availability.lacksLeader()
+        ? null
+        : ofRequest;
   }
 
   /** The requests that wait on this member. */

@@ -23,6 +23,9 @@ public final class PendingCommand<R> extends PendingResult<R> {
   private final RequestMetrics metrics;
   private final long begunNanos;
 
+  /** Whether this write cleans up after a call that has ended, so that no client waits for it. */
+  private final boolean followsCall;
+
   PendingCommand(
       Command<R> command,
       Identity identity,
@@ -37,6 +40,7 @@ public final class PendingCommand<R> extends PendingResult<R> {
     this.identity = identity;
     this.room = room;
     this.call = call;
+    this.followsCall = call.ended();
     this.memberStatus = memberStatus;
     this.metrics = metrics;
     this.begunNanos = metrics.begun();
@@ -49,8 +53,13 @@ public final class PendingCommand<R> extends PendingResult<R> {
 
   @Override
   public boolean isRecalled() {
-    // A write whose caller has been told of a timeout should not take effect much later.
-    return isDone() || (!memberStatus.availability().isServing() && call.triesOtherMembers());
+    // A caller that has got an error, or has left, may since have written a newer value.
+    return isDone() || (call.ended() && !followsCall) || (isHeld() && call.triesOtherMembers());
+  }
+
+  @Override
+  public boolean isHeld() {
+    return !memberStatus.availability().isServing();
   }
 
   /**

@@ -102,15 +102,19 @@ public final class ReadBarrier {
                 () -> reached.isDone() || call.ended(),
                 reached::complete,
                 () -> reached.completeExceptionally(canceled()));
-          } else if (reasonOf(failure) instanceof Reason.LeaderChanged
-              && leaders > 1
-              && !reached.isDone()) {
+          } else if (mayRepeat(reasonOf(failure)) && leaders > 1 && !reached.isDone()) {
             var _ = await(call, leaders - 1, reached);
           } else {
             reached.completeExceptionally(new StoreException(reasonOf(failure)));
           }
         });
     return reached;
+  }
+
+  /** On a member that cannot serve, {@link WaitingRequests} decides when a read has timed out. */
+  private boolean mayRepeat(Reason reason) {
+    return reason instanceof Reason.LeaderChanged
+        || (reason instanceof Reason.TimedOut && !memberStatus.availability().isServing());
   }
 
   private static StoreException canceled() {

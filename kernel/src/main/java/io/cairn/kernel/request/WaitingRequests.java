@@ -34,6 +34,9 @@ public final class WaitingRequests {
   // Written by the lane that ticks. A stale value makes a request look one tick older.
   private volatile long now;
 
+  /** When reads last timed out. Only the lane that ticks uses this. */
+  private long readsExpired = Integer.MIN_VALUE;
+
   /** Tracks a request until {@code result} completes. */
   public void add(Kind kind, Caller caller, CompletableFuture<?> result) {
     if (result.isDone()) {
@@ -54,13 +57,13 @@ public final class WaitingRequests {
    * Fails the requests that should wait no longer. Only one lane may call this method.
    *
    * @param ticks the time since the last call
-   * @param ticksMax the age at which any request times out
+   * @param ticksMax the age at which a request times out
    * @return whether a request has waited since before the previous tick
    */
   public boolean tick(Availability availability, int ticks, long ticksMax) {
     long previous = now;
     now = previous + ticks;
-    boolean isHealthy = availability.obstacle() == Availability.Obstacle.NONE;
+    boolean isHealthy = availability.equals(Availability.FULL);
     boolean isSlow = false;
     List<Request> candidates = new ArrayList<>(0);
     for (Node head : heads) {
@@ -74,9 +77,15 @@ public final class WaitingRequests {
         }
       }
     }
+    // As in etcd, a read that arrives behind an overdue one has a whole timeout after that one's.
+    boolean mayReadsExpire = previous - readsExpired >= ticksMax;
     for (Request request : candidates) {
-      Reason reason =
-          previous - request.since >= ticksMax ? timedOut() : request.reasonToFail(availability);
+      boolean isOverdue =
+          previous - request.since >= ticksMax && (request.kind != Kind.READ || mayReadsExpire);
+      if (isOverdue && request.kind == Kind.READ) {
+        readsExpired = previous;
+      }
+      Reason reason = isOverdue ? timedOut() : request.reasonToFail(availability);
       if (reason != null) {
         request.result.completeExceptionally(new StoreException(reason));
       }
@@ -111,13 +120,17 @@ public final class WaitingRequests {
 
     @Nullable Reason reasonToFail(Availability availability) {
       return switch (kind) {
-        case READ -> availability.refusalOfRequest(caller);
-        case RENEWAL -> availability.endOfRenewals(caller);
-        // The write may still be applied, so its client must not be told to repeat it.
-        case WRITE ->
-            availability.abandonsWrites() && availability.refusalOfRequest(caller) != null
-                ? timedOut()
+        // A lagging member will complete the read, and a repeated one would begin to wait anew.
+        case READ ->
+            availability.obstacle() == Availability.Obstacle.LAGGING
+                ? null
+                : availability.refusalOfRequest(caller);
+        case RENEWAL ->
+            !availability.renews() && caller.call().triesOtherMembers()
+                ? Availability.USE_ANOTHER_MEMBER
                 : null;
+        // The write may still be applied. Only consensus knows whether it can be recalled.
+        case WRITE -> null;
       };
     }
 

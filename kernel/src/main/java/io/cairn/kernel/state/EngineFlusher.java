@@ -20,6 +20,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -84,7 +85,7 @@ public final class EngineFlusher implements FlushedEngine {
    * The index of the last entry that is durable in the consensus log. It stays at Long.MAX_VALUE
    * unless the consensus engine reports an index.
    */
-  private long loggedIndex = Long.MAX_VALUE;
+  private volatile long loggedIndex = Long.MAX_VALUE;
 
   /**
    * Whether the latest commit left states in the queue because their entries are not yet durable in
@@ -96,7 +97,8 @@ public final class EngineFlusher implements FlushedEngine {
   // while `queue` is held.
   private final Object commits = new Object();
   private StorageEngine engine;
-  private volatile long committedIndex; // Any thread may read it, as a sign of progress.
+  private long committedIndex;
+  private final LongAdder commitCount = new LongAdder();
   private long bytesSinceBarrier;
   // The bytes written to the consensus log since the last barrier. They include entries that write
   // no record, such as failed comparisons.
@@ -320,9 +322,14 @@ public final class EngineFlusher implements FlushedEngine {
     return durableIndex;
   }
 
-  /** The index of the last entry whose effects the engine has, whether or not they are durable. */
-  public long flushedIndex() {
-    return committedIndex;
+  /** The last index that was reported to {@link #logged}. Any thread may call this method. */
+  public long loggedIndex() {
+    return loggedIndex;
+  }
+
+  /** The number of commits to the engine so far. */
+  public long commitCount() {
+    return commitCount.sum();
   }
 
   @Override
@@ -538,6 +545,7 @@ public final class EngineFlusher implements FlushedEngine {
         logBytesSinceBarrier += entryBytes;
       }
       engine.commit(mutations);
+      commitCount.increment();
       recent.flushed(position);
       if (state != null) {
         committedIndex = state.appliedIndex();

@@ -131,9 +131,9 @@ final class ClientStream implements WatchStream {
     }
     try {
       return delivery.next();
-    } catch (StoreException callerRejected) {
+    } catch (StoreException last) {
       close();
-      throw callerRejected;
+      throw last;
     }
   }
 

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.watch;
 
+import io.cairn.kernel.request.Availability;
 import io.cairn.kernel.request.MemberStatus;
+import io.cairn.kernel.state.State;
 import io.cairn.kernel.state.StatePublisher;
 import io.cairn.spi.auth.AccessView;
 import io.cairn.spi.environment.OnLane;
@@ -71,6 +73,11 @@ final class StreamDelivery {
 
   /** The newest revision at which events were sent or a watcher was created. */
   private long newestSent;
+
+  /**
+   * While the stream prepares to move, the oldest revision from which that is safe; otherwise 0.
+   */
+  private long moveFrom;
 
   /**
    * Identifies the events in the latest message, so that {@link #readAgain} can reread them from
@@ -157,7 +164,7 @@ final class StreamDelivery {
   /**
    * See {@link io.cairn.spi.store.WatchStream#next}.
    *
-   * @throws StoreException if the caller has lost all its rights
+   * @throws StoreException if the caller has lost all its rights, or should use another member
    */
   @Nullable WatchMessage next() {
     // Drop the reference to a cancelled watcher. It would keep the watcher's keys in memory,
@@ -205,6 +212,9 @@ final class StreamDelivery {
           return null;
         }
       } else if (!inbox.isSignalled()) {
+        if (moveFrom != 0) {
+          finishMove();
+        }
         return null;
       }
     }
@@ -315,6 +325,10 @@ final class StreamDelivery {
     }
     if (!watchBatch.runs().isEmpty()) {
       newestSent = Math.max(newestSent, watchBatch.revision());
+      if (!watchBatch.fragment()) {
+        watcher.unseenFrom = watchBatch.revision() + 1;
+        watcher.resumeFrom = watcher.unseenFrom;
+      }
       watcher.sentSinceTick = true;
       watcher.progressDue = false;
       ResponseHeader header = memberStatus.header(watchBatch.revision());
@@ -329,6 +343,7 @@ final class StreamDelivery {
       // A progress sweep ends with one notification for all watchers. Until then, a notification
       // for a single watcher must not report a revision above the sweep's revision.
       long revision = sweep == null ? notedUpTo : Math.min(notedUpTo, sweep.revision());
+      watcher.resumeFrom = revision;
       return new WatchMessage.Progress(memberStatus.header(revision), watcher.id);
     }
     return null;
@@ -395,6 +410,38 @@ final class StreamDelivery {
     if (inbox.takeTick()) {
       beginTick();
     }
+    long recentRevision = inbox.takeMove();
+    if (recentRevision != 0) {
+      beginMove(recentRevision);
+    }
+  }
+
+  /** Only a watcher that has asked for progress expects a response without events. */
+  private void beginMove(long recentRevision) {
+    moveFrom = recentRevision;
+    for (Watcher watcher : watchers.values()) {
+      if (watcher.progressNotify
+          && !watcher.compacted
+          && Resumption.isTooOld(watcher, statePublisher.state(), moveFrom)) {
+        watcher.progressDue = true;
+        inbox.enqueue(watcher);
+      }
+    }
+  }
+
+  /** Ends the stream, which has sent all that it can, unless that would harm a watcher. */
+  private void finishMove() {
+    long recentRevision = moveFrom;
+    moveFrom = 0;
+    State state = statePublisher.state();
+    if (!memberStatus.availability().isServing()
+        && watchers.values().stream()
+            .filter(watcher -> !watcher.compacted)
+            .noneMatch(watcher ->
+                Resumption.isTooOld(watcher, state, recentRevision)
+                    || Resumption.mayRepeat(watcher, state))) {
+      throw new StoreException(Availability.USE_ANOTHER_MEMBER);
+    }
   }
 
   private void beginTick() {
@@ -433,6 +480,7 @@ final class StreamDelivery {
   }
 
   private WatchMessage endSweep(ProgressSweep ended) {
+    watchers.values().forEach(watcher -> watcher.resumeFrom = ended.revision());
     sweep = null;
     resumeRequests();
     return new WatchMessage.Progress(memberStatus.header(ended.revision()), WatchMessage.NO_ID);

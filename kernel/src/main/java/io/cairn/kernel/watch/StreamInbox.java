@@ -56,6 +56,7 @@ final class StreamInbox {
   private volatile boolean ticked;
   private volatile boolean identified;
   private volatile boolean accessChanged;
+  private volatile long moveFrom;
   private boolean closed;
   // The watcher for which this stream has an outstanding catch-up read. The read is either in
   // progress, or finished but not yet consumed by the stream.
@@ -91,11 +92,11 @@ final class StreamInbox {
   }
 
   /**
-   * Whether a signal is pending. There are three signals: access control has changed, the progress
-   * interval has passed, or a request has been authenticated.
+   * Whether a signal is pending: access control has changed, the progress interval has passed, a
+   * caller has been authenticated, or the stream should move.
    */
   boolean isSignalled() {
-    return ticked || identified || accessChanged;
+    return ticked || identified || accessChanged || moveFrom != 0;
   }
 
   /** Whether access control has changed since the last call. */
@@ -103,6 +104,23 @@ final class StreamInbox {
     synchronized (lock) {
       boolean taken = accessChanged;
       accessChanged = false;
+      return taken;
+    }
+  }
+
+  /** Asks the stream to end if its watchers can resume from {@code revision} or later. */
+  void move(long revision) {
+    synchronized (lock) {
+      moveFrom = revision;
+    }
+    wakeUnlessWoken();
+  }
+
+  /** Returns the argument of a {@link #move} since the last call, or 0. */
+  long takeMove() {
+    synchronized (lock) {
+      long taken = moveFrom;
+      moveFrom = 0;
       return taken;
     }
   }

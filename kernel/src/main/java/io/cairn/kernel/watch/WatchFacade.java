@@ -92,10 +92,7 @@ public final class WatchFacade implements WatchService, AutoCloseable {
 
   @Override
   public WatchStream open(Caller caller, Runnable wake) {
-    Reason refusal = memberStatus.availability().endOfWatch(caller);
-    if (refusal == null) {
-      refusal = memberStatus.rejectionOfRead(caller);
-    }
+    Reason refusal = memberStatus.rejectionOfStream(caller, memberStatus.rejectionOfRead(caller));
     if (refusal != null) {
       throw new StoreException(refusal);
     }
@@ -114,7 +111,7 @@ public final class WatchFacade implements WatchService, AutoCloseable {
       stream.charge().close();
       throw new StoreException(new Reason.Stopped());
     }
-    hub.endIfUnavailable(stream); // The availability may have changed meanwhile.
+    hub.endIfLeaderless(stream); // The availability may have changed meanwhile.
     return stream;
   }
 

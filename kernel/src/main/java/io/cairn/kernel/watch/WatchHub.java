@@ -11,6 +11,7 @@ import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -69,7 +70,9 @@ final class WatchHub {
     this.revision = statePublisher.state().revision();
     statePublisher.listen(this::published);
     memberStatus.whenAvailabilityChanges(
-        () -> lane.execute(() -> openStreams().forEach(this::endIfUnavailable)));
+        () -> lane.execute(() -> openStreams().forEach(this::endIfLeaderless)));
+    memberStatus.whenWatchesMove(
+        recent -> lane.execute(() -> openStreams().forEach(stream -> move(stream, recent))));
   }
 
   /** Closes all streams. The clients receive an error that makes them connect to another member. */
@@ -235,11 +238,19 @@ final class WatchHub {
     }
   }
 
-  /** Ends a stream whose client should use another member. */
-  void endIfUnavailable(ClientStream stream) {
-    Reason reason = memberStatus.availability().endOfWatch(stream.caller());
-    if (reason != null) {
-      stream.end(reason);
+  /** Ends a stream that has lacked its required leader for too long. */
+  void endIfLeaderless(ClientStream stream) {
+    if (memberStatus.availability().lacksLeaderFor(stream.caller())) {
+      stream.end(new Reason.NoLeader());
+    }
+  }
+
+  /** A client with a token logs in before it reopens a stream, which needs a member that serves. */
+  private void move(ClientStream stream, long recentRevision) {
+    Caller caller = stream.caller();
+    if (caller.call().triesOtherMembers()
+        && (caller.token() == null || !callers.view().enabled())) {
+      stream.inbox().move(recentRevision);
     }
   }
 

@@ -25,7 +25,7 @@ final class Watcher {
   static final int NOTED_MAX = 128;
 
   /** The memory used by a watcher and its registry entries, excluding the watched keys. */
-  private static final int WATCHER_BYTES = 448;
+  private static final int WATCHER_BYTES = 464;
 
   /**
    * The minimum capacity of the revision queue. {@link #WATCHER_BYTES} includes the memory for this
@@ -100,6 +100,12 @@ final class Watcher {
    * more events, but stays registered until the client cancels it.
    */
   boolean compacted;
+
+  /** The revision from which the client would watch on a new stream; see {@link Resumption}. */
+  long resumeFrom;
+
+  /** The watcher's first revision, or the one after the last event that was sent. */
+  long unseenFrom;
 
   /** Whether the watcher was sent events since the last tick of the progress timer. */
   boolean sentSinceTick;
@@ -210,6 +216,8 @@ final class Watcher {
   void begin(long revision) {
     next = startRevision == 0 ? revision + 1 : startRevision;
     liveFrom = Math.max(revision + 1, startRevision);
+    unseenFrom = next;
+    resumeFrom = startRevision == 0 ? revision : startRevision;
   }
 
   /**

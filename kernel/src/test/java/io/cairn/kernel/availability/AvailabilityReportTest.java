@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Test;
 final class AvailabilityReportTest {
   @Test
   void catchingUpAfterACutIsNoSecondWarning() {
-    assertThat(levelsOf(Obstacle.ISOLATED, Obstacle.BEHIND, Obstacle.NONE))
-        .containsExactly(Level.WARN, Level.INFO, Level.INFO);
+    assertThat(levelsOf(Obstacle.ISOLATED, Obstacle.STUCK, Obstacle.LAGGING, Obstacle.NONE))
+        .containsExactly(Level.WARN, Level.INFO, Level.INFO, Level.INFO);
   }
 
   @Test
   void eachOtherObstacleIsOneWarning() {
-    assertThat(levelsOf(Obstacle.BEHIND, Obstacle.BEHIND, Obstacle.ISOLATED))
+    assertThat(levelsOf(Obstacle.STUCK, Obstacle.STUCK, Obstacle.ISOLATED))
         .containsExactly(Level.WARN, Level.WARN);
   }
 
@@ -29,7 +29,7 @@ final class AvailabilityReportTest {
     VirtualLog log = new VirtualLog(event -> levels.add(event.level()));
     Availability before = Availability.FULL;
     for (Obstacle obstacle : course) {
-      Availability next = new Availability(obstacle, false, false, true);
+      Availability next = new Availability(obstacle, false, true);
       AvailabilityReport.log(log, before, next);
       before = next;
     }

@@ -443,15 +443,13 @@ final class LeaseFacadeTest {
       assertThat(ends).isEmpty();
 
       world.follow(5, 0);
-      world.memberStatus.availability(
-          new Availability(Availability.Obstacle.NONE, false, true, false));
+      world.memberStatus.availability(new Availability(Availability.Obstacle.NONE, true, false));
       world.time.passMillis(1);
 
       assertThat(ends).containsOnly(new Reason.NoLeader());
     }
     ends.clear();
-    world.memberStatus.availability(
-        new Availability(Availability.Obstacle.ISOLATED, true, true, false));
+    world.memberStatus.availability(new Availability(Availability.Obstacle.ISOLATED, true, false));
     world.time.passMillis(5_000);
     assertThat(ends).as("after it was closed").isEmpty();
   }

@@ -70,12 +70,15 @@ final class LeaseWorld implements Proposer, Consensus {
   final LocalNetwork.Endpoint network;
   private final ArrayDeque<Pending> waiting = new ArrayDeque<>();
   final LeaseFacade leases;
+  final ServiceContext context;
   final long self;
   @Nullable CompletableFuture<Void> quotaExceeded;
   boolean appliesAtOnce = true;
   private long grants;
   boolean confirmsLeadership = true;
   long committedAhead;
+  Configuration configuration = Configuration.EMPTY;
+  final List<Long> successors = new ArrayList<>();
 
   /** A member without a network. */
   LeaseWorld() {
@@ -106,7 +109,7 @@ final class LeaseWorld implements Proposer, Consensus {
               PeerRequest.Trace _ ->
               throw new AssertionError("this world has no members");
         });
-    ServiceContext context =
+    this.context =
         new ServiceContext(
             options,
             memberStatus,
@@ -301,7 +304,7 @@ final class LeaseWorld implements Proposer, Consensus {
   @Override
   public CompletionStage<Long> readIndex() {
     return confirmsLeadership
-        ? CompletableFuture.completedFuture(statePublisher.state().appliedIndex())
+        ? CompletableFuture.completedFuture(status().committedIndex())
         : CompletableFuture.failedFuture(
             new ConsensusException(ConsensusException.Kind.TIMED_OUT, "no quorum"));
   }
@@ -313,7 +316,8 @@ final class LeaseWorld implements Proposer, Consensus {
 
   @Override
   public CompletionStage<Void> transferLeadership(long member) {
-    throw new AssertionError("leases transfer no leadership");
+    successors.add(member);
+    return CompletableFuture.allOf();
   }
 
   @Override
@@ -327,7 +331,7 @@ final class LeaseWorld implements Proposer, Consensus {
         memberStatus.leadership(),
         statePublisher.state().appliedIndex() + committedAhead,
         statePublisher.state().appliedIndex(),
-        Configuration.EMPTY);
+        configuration);
   }
 
   @Override

@@ -4,11 +4,15 @@ package io.cairn.kernel.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.kernel.command.FeatureLevel;
+import io.cairn.kernel.request.Availability;
 import io.cairn.kernel.request.Callers;
+import io.cairn.kernel.request.StoreFutures;
 import io.cairn.kernel.virtual.KernelWorld;
+import io.cairn.kernel.virtual.MobileCall;
 import io.cairn.kernel.virtual.NamedCallers;
 import io.cairn.spi.auth.AccessView;
 import io.cairn.spi.auth.Identity;
+import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthRequest.Permission;
 import io.cairn.spi.store.Bytes;
@@ -37,7 +41,11 @@ final class WatchRightsTest {
     private boolean awake;
 
     Client(String token) {
-      stream = world.kernel().watch().open(NamedCallers.caller(token), () -> awake = true);
+      this(NamedCallers.caller(token));
+    }
+
+    Client(Caller caller) {
+      stream = world.kernel().watch().open(caller, () -> awake = true);
     }
 
     Client watch(String prefix) {
@@ -92,6 +100,41 @@ final class WatchRightsTest {
   @AfterEach
   void end() {
     world.close();
+  }
+
+  @Test
+  void streamThatNeedsALoginToReopenStaysOnASickMember() {
+    change(new AuthRequest.Enable());
+    Client ann = new Client(new Caller("ann", null, false, false, new MobileCall())).watch("a");
+    assertThat(ann.heard()).containsExactly("#0 created");
+
+    world
+        .kernel()
+        .memberStatus()
+        .availability(new Availability(Availability.Obstacle.ISOLATED, false, false));
+    world.kernel().memberStatus().moveWatches(1);
+
+    assertThat(ann.heard()).isEmpty();
+  }
+
+  @Test
+  void needlessLoginDoesNotWaitForASickMember() {
+    world.kernel().memberStatus().leadership(Leadership.NONE);
+    world
+        .kernel()
+        .memberStatus()
+        .availability(new Availability(Availability.Obstacle.ISOLATED, false, false));
+
+    var login =
+        world
+            .kernel()
+            .auth()
+            .execute(
+                new Caller(null, null, true, false, new MobileCall()),
+                new AuthRequest.Authenticate("ann", "pw"));
+
+    assertThat(StoreFutures.unwrapped(login.toCompletableFuture().exceptionNow()).reason())
+        .isEqualTo(new Reason.AuthNotEnabled());
   }
 
   private void grant(String role) {

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,8 @@ public final class ClusterInvariants {
   private final Map<Long, List<Lease>> leases = new HashMap<>();
   // This map is never iterated, so its order does not matter.
   private final Map<Bytes, Long> operations = new HashMap<>();
+  // For each proposed operation, the highest term that its entry may have.
+  private final Map<Long, LongSupplier> termsMax = new TreeMap<>();
   private long newestTerm;
   private long highestCompactRevision;
   private long configurationIndex;
@@ -67,9 +70,25 @@ public final class ClusterInvariants {
     }
   }
 
-  /** Records the payload with which an operation was proposed. */
-  void proposed(long operation, Bytes payload) {
+  /**
+   * Records the payload with which an operation was proposed.
+   *
+   * @param termMax the highest term for which its member can have sent or appended it so far
+   */
+  void proposed(long operation, Bytes payload, LongSupplier termMax) {
     operations.put(payload, operation);
+    termsMax.put(operation, termMax);
+  }
+
+  /** Forbids proposing an operation again (I16). Returns whether it is proposed and not applied. */
+  public boolean abandon(long operation) {
+    LongSupplier termMax = termsMax.get(operation);
+    if (termMax == null) {
+      return false;
+    }
+    long term = termMax.getAsLong();
+    termsMax.put(operation, () -> term);
+    return true;
   }
 
   /**
@@ -98,6 +117,11 @@ public final class ClusterInvariants {
                   + " applies entry "
                   + entry.index()
                   + ", but no member has applied the one before");
+      LongSupplier termMax = termsMax.remove(operations.getOrDefault(entry.payload(), 0L));
+      check(
+          termMax == null || entry.term() <= termMax.getAsLong(),
+          "I16",
+          () -> "entry " + entry.index() + " was proposed again after its caller had left");
       log.add(new Applied(entry.term(), entry.payload(), change, queue.eventTime()));
       if (entry.term() < newestTerm) {
         coverageCounters.count("entries of an older term applied");

@@ -4,6 +4,7 @@ package io.cairn.simulator.cluster;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.command.CommandCodec;
 import io.cairn.simulator.check.RaftDecisions;
+import io.cairn.simulator.parts.CoreInside;
 import io.cairn.simulator.parts.KnownLog;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.CommittedEntry;
@@ -59,7 +60,11 @@ final class ObservedConsensus implements Consensus {
   @Override
   public void propose(Proposal proposal) {
     if (member.callingOperation() != 0) {
-      invariants.proposed(member.callingOperation(), proposal.payload());
+      // Only Raft binds a proposal that is on its way to a term.
+      invariants.proposed(
+          member.callingOperation(),
+          proposal.payload(),
+          () -> consensus instanceof CoreInside ? status().leadership().term() : Long.MAX_VALUE);
     } else if (CommandCodec.decode(proposal.payload()).command()
             instanceof Command.LeaseRevoke revoke
         && revoke.decidedInTerm() != 0) {

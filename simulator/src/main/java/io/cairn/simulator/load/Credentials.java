@@ -13,6 +13,7 @@ import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,8 +57,14 @@ public final class Credentials {
    *
    * @param triesOthers whether the client can use another member
    * @param executor continues the request once the member has verified the token
+   * @param hasLeft whether the client has stopped waiting
    */
-  Caller caller(boolean requireLeader, boolean triesOthers, Executor executor, AnswerRoom room) {
+  public Caller caller(
+      boolean requireLeader,
+      boolean triesOthers,
+      Executor executor,
+      AnswerRoom room,
+      BooleanSupplier hasLeft) {
     return user == null
         ? Caller.LOCAL
         : new Caller(
@@ -65,7 +72,7 @@ public final class Credentials {
             hasCertificate ? user : null,
             requireLeader,
             false,
-            new EndlessCall(executor, room, triesOthers));
+            new SimulatedCall(executor, room, triesOthers, hasLeft));
   }
 
   /**
@@ -75,17 +82,22 @@ public final class Credentials {
     return lackToken() ? "" : Objects.requireNonNullElse(user, Users.ROOT);
   }
 
-  private record EndlessCall(Executor executor, AnswerRoom room, boolean triesOtherMembers)
+  private record SimulatedCall(
+      Executor executor, AnswerRoom room, boolean triesOtherMembers, BooleanSupplier hasLeft)
       implements Caller.Call {
     @Override
     public boolean ended() {
-      return false;
+      return hasLeft.getAsBoolean();
     }
 
     @Override
     public void onEnd(Runnable action) {
-      // The call is never cancelled, so the action never runs.
+      // Only writes are cancelled, and they register no action.
     }
+  }
+
+  boolean isProcess() {
+    return user == null;
   }
 
   /** Whether the client still needs to log in. Its calls are anonymous until it has a token. */
@@ -104,7 +116,9 @@ public final class Credentials {
               member
                   .kernel()
                   .auth()
-                  .execute(caller(false, false, Runnable::run, AnswerRoom.UNBOUNDED), request)
+                  .execute(
+                      caller(false, false, Runnable::run, AnswerRoom.UNBOUNDED, () -> false),
+                      request)
                   .whenComplete((result, _) -> {
                     if (result instanceof AuthResult.Token issued) {
                       cluster.reached().count("logins");

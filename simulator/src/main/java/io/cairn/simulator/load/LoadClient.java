@@ -19,6 +19,8 @@ import io.cairn.virtualtime.EventQueue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -39,8 +41,10 @@ public final class LoadClient {
   private final Mix mix;
   private final Rng rng;
   private final int number;
+  private final Set<Long> abandoned = new TreeSet<>();
   private boolean stopped;
   private long pending;
+  private boolean mayBeInFlight;
 
   // The timers that detect a call's timeout and a lost connection. Both are cancelled when the call
   // completes.
@@ -84,6 +88,11 @@ public final class LoadClient {
   /** Whether a member that cannot serve should send this client away. */
   public boolean triesOtherMembers() {
     return number % 2 == 1;
+  }
+
+  /** Whether the pending call is a write that its member may have passed on. */
+  public boolean mayBeInFlight() {
+    return mayBeInFlight;
   }
 
   /** The call in flight, if there is one. */
@@ -159,6 +168,7 @@ public final class LoadClient {
             "client connection",
             () -> {
               if (life.isAlive()) {
+                abandonSome(operation);
                 watchConnection(operation, life);
               } else {
                 finish(operation, new Outcome.Unknown("connection lost"));
@@ -166,15 +176,36 @@ public final class LoadClient {
             });
   }
 
+  /** The caller of every third slow put leaves. The history still records the member's verdict. */
+  private void abandonSome(long operation) {
+    if (operation % 3 == 0
+        && recorder.operation(operation).call() instanceof Call.Put
+        && !credentials.isProcess()
+        && cluster.invariants().abandon(operation)) {
+      abandoned.add(operation);
+    }
+  }
+
   private void begin(SimulatedMember member, Call call, long operation, MemberLife life) {
     AnswerRoom room = rng.below(2) == 0 ? AnswerRoom.UNBOUNDED : new ScarceMemory();
     Caller caller =
-        credentials.caller(false, triesOtherMembers(), task -> member.call(operation, task), room);
+        credentials.caller(
+            false,
+            triesOtherMembers(),
+            task -> member.call(operation, task),
+            room,
+            () -> abandoned.contains(operation));
+    mayBeInFlight =
+        !(call instanceof Call.Range || call instanceof Call.KeepAlive)
+            && member.kernel().isServing();
     long calledAt = cluster.kernelDecisions().now();
     CompletionStage<?> result = send(member, caller, call);
     result.whenComplete((response, failure) -> {
       if (response != null) {
         cluster.kernelDecisions().answers(member, call, calledAt, response);
+      }
+      if (failure != null) {
+        var _ = cluster.invariants().abandon(operation);
       }
       Outcome outcome = outcome(response, failure);
       // The response is in flight, and is lost if the member dies meanwhile.

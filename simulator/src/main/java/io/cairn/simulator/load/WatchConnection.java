@@ -97,7 +97,8 @@ final class WatchConnection {
     this.client = client;
     this.permissions = new WatchPermissions(cluster, member, credentials.user());
     int kind = rng.below(4);
-    Caller caller = credentials.caller(kind == 0, kind == 1, life::enter, AnswerRoom.UNBOUNDED);
+    Caller caller =
+        credentials.caller(kind == 0, kind == 1, life::enter, AnswerRoom.UNBOUNDED, () -> false);
     life.whenOver(() -> {
       messages.clear();
       end();

@@ -6,10 +6,11 @@ import io.cairn.simulator.cluster.SimulatedCluster;
 import io.cairn.simulator.cluster.SimulatedMember;
 import io.cairn.simulator.environment.SimulatedDisk;
 import io.cairn.simulator.environment.SimulatedNetwork;
+import io.cairn.simulator.load.Credentials;
 import io.cairn.simulator.load.LoadClient;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.WatchStream;
 import io.cairn.virtualtime.EventQueue;
@@ -33,9 +34,6 @@ final class SickMembers {
 
   /** How long a call may wait, and a watch may lag. */
   private static final int BOUND = 4;
-
-  private static final Caller REQUIRES_LEADER =
-      new Caller(null, null, true, false, Caller.Call.ENDLESS);
 
   private final SimulatedCluster cluster;
   private final EventQueue queue;
@@ -128,9 +126,11 @@ final class SickMembers {
       ledSinceNanos = queue.now();
     }
     for (LoadClient client : clients) {
+      // A write in flight is not given up before the request timeout.
+      long graceNanos = client.mayBeInFlight() ? cluster.knobs().requestMillis() * 1_000_000L : 0;
       client
           .findPending()
-          .filter(call -> client.triesOtherMembers() && isOverdue(call.calledNanos()))
+          .filter(call -> client.triesOtherMembers() && isOverdue(call.calledNanos() + graceNanos))
           .ifPresent(call -> fail("L10", "neither a response nor a refusal for " + call));
     }
     if (queue.now() < untilNanos) {
@@ -139,7 +139,14 @@ final class SickMembers {
   }
 
   private void watch(SimulatedMember member) {
-    WatchStream stream = member.kernel().watch().open(REQUIRES_LEADER, () -> {});
+    WatchStream stream =
+        member
+            .kernel()
+            .watch()
+            .open(
+                Credentials.ofRoot()
+                    .caller(true, true, Runnable::run, AnswerRoom.UNBOUNDED, () -> false),
+                () -> {});
     after(
         BOUND,
         () -> {
@@ -154,7 +161,7 @@ final class SickMembers {
                         try (stream) {
                           var _ = stream.next();
                           if (member.lastApplied() < index && isOverdue(since)) {
-                            fail("L11", "a watch that requires a leader is silent on " + member);
+                            fail("L11", "a watch that could move is silent on " + member);
                           }
                         } catch (StoreException ended) {
                           cluster.reached().count("watches ended on a sick member");

@@ -23,11 +23,20 @@ public interface Proposal {
   }
 
   /**
-   * Whether the proposer would rather try another member than wait. An engine may then drop the
-   * proposal as {@link DropReason#NO_LEADER}, provided that it can never be applied (C4). The
-   * result may change while the proposal waits.
+   * Whether the proposer has stopped waiting, or would rather try another member. An engine should
+   * then neither send nor append the proposal again. It drops the proposal as {@link
+   * DropReason#NO_LEADER}, provided that it can never be applied (C4). The result may change while
+   * the proposal waits.
    */
   default boolean isRecalled() {
+    return false;
+  }
+
+  /**
+   * Whether this member could not learn the outcome at the moment. An engine should then keep an
+   * unsent proposal waiting, as if there were no leader (C5), so that a timeout has no effect.
+   */
+  default boolean isHeld() {
     return false;
   }
 

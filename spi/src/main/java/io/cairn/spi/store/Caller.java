@@ -68,9 +68,10 @@ public record Caller(
 
     /**
      * Whether the client repeats this call at another member by itself. A member that cannot serve
-     * then refuses a request at once with {@link Reason.DeadlineExceeded}, and ends a stream with
-     * {@link Refusal#UNAVAILABLE}. Other calls wait for the member until the request timeout. A
-     * call that makes several writes must return false.
+     * then refuses a request with {@link Reason.DeadlineExceeded}, and a renewal or a watch stream
+     * that can resume with {@link Refusal#UNAVAILABLE}. Other calls wait for the member until the
+     * request timeout. The member asks again while a call waits, so a transport can pace the
+     * refusals. A call that makes several writes must return false.
      */
     default boolean triesOtherMembers() {
       return false;

@@ -3,11 +3,14 @@ package io.cairn.endtoend.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.apiprotos.etcdserverpb.WatchCreateRequest;
+import io.cairn.apiprotos.v3lockpb.LockRequest;
+import io.cairn.apiprotos.v3lockpb.UnlockRequest;
 import io.cairn.cli.inspection.InspectionJson;
 import io.cairn.cli.inspection.Question;
 import io.cairn.client.CairnClient;
@@ -29,6 +32,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -61,6 +65,19 @@ final class SickMemberIT {
     GrpcClient go = sick.client().withHeader("client-api-version", "3.7");
     var health = sick.client().health().watch(HealthCheckRequest.getDefaultInstance());
     assertThat(health.next().getStatus()).isEqualTo(ServingStatus.SERVING);
+    LockRequest lock = LockRequest.newBuilder().setName(ByteString.copyFromUtf8("lock")).build();
+    var held = go.lock().lock(lock);
+    var waiter =
+        CompletableFuture.supplyAsync(() ->
+            sick.client()
+                .withHeader("hasleader", "true")
+                .lock()
+                .withDeadlineAfter(Duration.ofMinutes(5))
+                .lock(lock));
+    Eventually.holds(
+        "a waiter",
+        Cluster.PATIENCE,
+        () -> get(sick, "/metrics").contains("\netcd_debugging_mvcc_watcher_total 1"));
     WatchCreateRequest watch = WatchCreateRequest.newBuilder().setKey(KEY).build();
 
     try (WatchCall resuming = new WatchCall(go, watch);
@@ -74,19 +91,24 @@ final class SickMemberIT {
               cluster.without(sick).stream().map(ClusterMember::name).toList(),
               new Link.Rule.Silent());
 
-      assertThat(get(sick, "/readyz")).as("a probe in flight").contains("cannot serve");
+      assertThat(get(sick, "/readyz"))
+          .as("a probe in flight")
+          .contains("[-]linearizable_read", "cannot serve");
       assertThat(health.next().getStatus()).isEqualTo(ServingStatus.NOT_SERVING);
       assertThatThrownBy(() -> resuming.next(Cluster.PATIENCE))
           .hasMessageContaining("UNAVAILABLE: cairn:");
       assertThatThrownBy(() -> strict.next(Cluster.PATIENCE))
           .hasMessageContaining("etcdserver: no leader");
+      assertThat(isAccepted(go, watch)).as("a new watch").isFalse();
+      Eventually.holds(
+          "a watch that keeps coming back", Cluster.PATIENCE, () -> isAccepted(go, watch));
       assertThatThrownBy(() -> go.kv().put(PUT))
           .hasMessageStartingWith("DEADLINE_EXCEEDED: cairn:");
       assertThatThrownBy(() -> go.kv().range(GET))
           .hasMessageStartingWith("DEADLINE_EXCEEDED: cairn:");
       assertThat(go.kv().range(GET.toBuilder().setSerializable(true).build()).getCount()).isZero();
       assertThat(sick.status().getLeader()).isZero();
-      assertThat(get(sick, "/readyz")).contains("[-]linearizable_read");
+
       assertThat(get(sick, "/readyz?exclude=linearizable_read")).isEqualTo("ok\n");
       assertThat(get(sick, "/livez")).isEqualTo("ok\n");
       assertThat(get(sick, "/metrics")).contains("\ncairn_serving 0");
@@ -96,6 +118,8 @@ final class SickMemberIT {
 
     assertThat(health.next().getStatus()).isEqualTo(ServingStatus.SERVING);
     assertThat(go.kv().range(GET).getCount()).as("the refused put").isZero();
+    var _ = go.lock().unlock(UnlockRequest.newBuilder().setKey(held.getKey()).build());
+    assertThat(waiter).as("a lock that required a leader").succeedsWithin(Cluster.PATIENCE);
   }
 
   @Test
@@ -154,6 +178,12 @@ final class SickMemberIT {
       } finally {
         used.resume();
       }
+    }
+  }
+
+  private static boolean isAccepted(GrpcClient client, WatchCreateRequest watch) throws Exception {
+    try (WatchCall call = new WatchCall(client, watch)) {
+      return catchThrowable(() -> call.next(Cluster.PATIENCE).orElseThrow()) == null;
     }
   }
 
