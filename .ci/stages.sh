@@ -7,7 +7,7 @@
 
 readonly suite=${0##*/}
 readonly results=$PWD/target/ci/$suite conda=$PWD/target/ci/conda
-export LC_ALL=C.UTF-8 PATH=$PATH:$conda/bin JAVA21_HOME=${JAVA21_HOME:-$PWD/target/ci/java21}
+export LC_ALL=C.UTF-8 PATH=$PATH:$conda/bin:$conda-go/bin JAVA21_HOME=${JAVA21_HOME:-$PWD/target/ci/java21}
 
 # Runs a command, and ends it when the time limit of the whole run is reached.
 step() {
@@ -53,7 +53,7 @@ have() {
 
 # Installs the programs that tests start: from Debian if it has them, otherwise from conda-forge.
 stage_tools() {
-  if ! have chromedriver chromium curl etcd etcdctl haproxy jq nginx openssl pg_ctlcluster pgbouncer prlimit promtool shellcheck strace xz; then
+  if ! have chromedriver chromium curl etcd etcdctl gcc haproxy ip jq nft nginx openssl pg_ctlcluster pgbouncer prlimit promtool python3 shellcheck strace xz; then
     # This policy keeps the packages from starting their services.
     if [[ ! -e /usr/sbin/policy-rc.d ]]; then
       printf '#!/bin/sh\nexit 101\n' >"$results/policy-rc.d"
@@ -62,12 +62,13 @@ stage_tools() {
     fi
     step apt-get -qq update
     step env DEBIAN_FRONTEND=noninteractive apt-get -qq --yes install --no-install-recommends chromium \
-      chromium-driver curl etcd-client etcd-server haproxy jq nginx-light openssl pgbouncer postgresql prometheus \
-      shellcheck strace util-linux xz-utils >/dev/null
+      chromium-driver curl etcd-client etcd-server gcc haproxy iproute2 jq libc6-dev nftables nginx-light openssl \
+      pgbouncer postgresql prometheus python3 shellcheck strace util-linux xz-utils >/dev/null
   fi
   have actionlint helm kube-apiserver weed ||
     step micromamba create --quiet --yes --prefix "$conda" --channel conda-forge \
       actionlint=1.7.12 kubernetes-helm=4.2 kubernetes-server=1.34 seaweedfs=4.18
+  have go || step micromamba create --quiet --yes --prefix "$conda-go" --channel conda-forge go-nocgo=1.26
   # This one stays off the path.
   [[ -x $JAVA21_HOME/bin/java ]] || step micromamba create --quiet --yes --prefix "$JAVA21_HOME" --channel conda-forge openjdk=21
 }
@@ -113,7 +114,7 @@ main() {
     fi
   done
   # These stages install packages, mount file systems, create namespaces or share root's Maven repository.
-  if ((EUID != 0)) && [[ " ${*:-${stages[*]}} " =~ \ (tools|slow|installed|integration|tagged|arm64|guest)\  ]]; then
+  if ((EUID != 0)) && [[ " ${*:-${stages[*]}} " =~ \ (tools|slow|installed|integration|outages|tagged|arm64|guest)\  ]]; then
     rerun_as_root "$@"
   fi
   if (($# == 0)); then

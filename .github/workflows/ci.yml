@@ -37,12 +37,12 @@ jobs:
               "soak tools seeds races",
               "soak tools repetitions floods",
               "soak tools planted watchers",
-              "soak tools examples small",
+              "soak tools examples small outages",
               "soak arm64",
               "soak guest"
             ]'
             || (inputs.part == 'nightly' || github.event_name == 'schedule') && '["soak nightly"]'
-            || '["run verify", "run tools slow installed", "run tools lint integration"]'
+            || '["run verify", "run tools slow installed", "run tools lint integration outages"]'
           ) }}
     container:
       # The tests use Debian's servers, mount file systems and create namespaces.
