@@ -117,7 +117,7 @@ class Application:
 
 
 class Episode:
-    """The steps are `prepare`, `suffer` and `review`, so that several clusters can take each at the same time."""
+    """The steps are `prepare`, `suffer`, `recover` and `review`, so that several clusters can take each at the same time."""
 
     def __init__(self, c: Cluster, fault: Fault, profiles: list[Profile], agents: dict[str, Agent]) -> None:
         fault.prepare(c)
@@ -203,6 +203,8 @@ class Episode:
                     if at == 10 and self.fault.spares_peers:  # A watch that is registered nowhere cannot resume after this.
                         self.c.ask(self.healthy, "kv/compaction", {"revision": self.put("other")})
             time.sleep(max(0, begun + self.fault.seconds - time.monotonic()))
+
+    def recover(self) -> None:
         healed = time.monotonic()
         self.c.await_leader()
         time.sleep(max(1, healed + 5.5 - time.monotonic()))  # Node's circuit breakers stay open for five seconds.
