@@ -147,6 +147,9 @@ final class AgingTest {
 
   /** Writes a generation of keys, wears it, and deletes the previous generation. */
   private void live(int generation) throws IOException {
+    // A start may pack the index, so it comes before the wear.
+    cluster.stop(agedId);
+    startAged();
     TestMember leader = cluster.leader;
     leader.done(leader.kernel.lease().grant(Caller.LOCAL, ++leases, 90));
     List<String> jobs = new ArrayList<>();
@@ -158,8 +161,6 @@ final class AgingTest {
       }
     }
     cluster.passMinutes(1);
-    cluster.stop(agedId);
-    startAged();
     leader.delete(KeyRange.prefix(Bytes.utf8("/jobs/" + (generation - 1))));
     for (String job : jobs) {
       switch (random.nextInt(40)) {
