@@ -10,8 +10,9 @@ record Attempt(int content, long remainingNanos, long refusableNanos) {
         content, remainingNanos, System.nanoTime() + pacer.waitNanos(content, remainingNanos));
   }
 
-  boolean mayBeRefused() {
-    return System.nanoTime() - refusableNanos >= 0;
+  /** The argument is the part of the wait that the client spends in a pause of its own. */
+  boolean mayBeRefused(long pauseNanos) {
+    return System.nanoTime() + pauseNanos - refusableNanos >= 0;
   }
 
   void refused(RefusalPacer pacer) {

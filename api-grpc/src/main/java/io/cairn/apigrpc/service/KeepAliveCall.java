@@ -25,6 +25,9 @@ final class KeepAliveCall extends EventLoopCall
     implements BiConsumer<LeaseService.@Nullable KeptAlive, @Nullable Throwable>,
         CallEnvironment.EndlessCall {
 
+  /** The Go client pauses this long before it opens the next stream for its sessions. */
+  private static final long PAUSE_NANOS = 500_000_000;
+
   private final LeaseService.@Nullable Renewals renewals;
 
   /**
@@ -158,7 +161,7 @@ final class KeepAliveCall extends EventLoopCall
   @Override
   public boolean triesOtherMembers() {
     Attempt latest = attempt;
-    return isFromGoClient && (latest == null || latest.mayBeRefused());
+    return isFromGoClient && (latest == null || latest.mayBeRefused(PAUSE_NANOS));
   }
 
   @Override

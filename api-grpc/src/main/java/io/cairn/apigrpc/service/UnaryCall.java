@@ -161,7 +161,7 @@ final class UnaryCall<Q, R> extends EventLoopCall
 
   @Override
   public boolean triesOtherMembers() {
-    return isFromGoClient && (attempt == null || attempt.mayBeRefused());
+    return isFromGoClient && (attempt == null || attempt.mayBeRefused(0));
   }
 
   @Override

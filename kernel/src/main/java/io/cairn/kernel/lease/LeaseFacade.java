@@ -9,6 +9,7 @@ import io.cairn.kernel.peer.LeaderForwarder;
 import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.PeerRequest;
 import io.cairn.kernel.peer.PeerResponse;
+import io.cairn.kernel.request.Availability;
 import io.cairn.kernel.request.Callers;
 import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.request.Proposer;
@@ -74,7 +75,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
   private final long minTtlSeconds;
   private final LeaseMetrics metrics = new LeaseMetrics();
 
-  // For each open stream, the action that ends it if it lacks a required leader.
+  // For each open stream, the action that ends it if this member cannot serve it.
   private final Set<Runnable> streams = Collections.synchronizedSet(new LinkedHashSet<>());
 
   /**
@@ -195,6 +196,9 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
   }
 
   private CompletableFuture<KeptAlive> renew(Caller caller, long id) {
+    if (memberStatus.availability().divertsRenewalsOf(caller)) {
+      return StoreFutures.refused(Availability.USE_ANOTHER_MEMBER);
+    }
     // As in etcd, the header's revision is sampled before the renewal.
     CompletableFuture<KeptAlive> renewal =
         leaderForwarder.run(caller, new RenewalWork(id, statePublisher.state().revision()));
@@ -215,13 +219,15 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
     if (refusal != null) {
       throw new StoreException(refusal);
     }
-    Runnable endIfLeaderless =
+    Runnable endIfUnavailable =
         () -> {
           if (memberStatus.availability().lacksLeaderFor(caller)) {
             end.accept(new Reason.NoLeader());
+          } else if (memberStatus.availability().divertsRenewalsOf(caller)) {
+            end.accept(Availability.USE_ANOTHER_MEMBER);
           }
         };
-    streams.add(endIfLeaderless);
+    streams.add(endIfUnavailable);
 
     return new Renewals() {
       @Override
@@ -231,7 +237,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
 
       @Override
       public void close() {
-        streams.remove(endIfLeaderless);
+        streams.remove(endIfUnavailable);
       }
     };
   }

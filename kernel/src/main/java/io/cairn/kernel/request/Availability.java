@@ -57,6 +57,11 @@ public record Availability(Obstacle obstacle, boolean lacksLeader, boolean renew
         : null;
   }
 
+  /** Whether a stream of renewals should move. Nothing is lost with such a stream. */
+  public boolean divertsRenewalsOf(Caller caller) {
+    return !renews && caller.call().triesOtherMembers();
+  }
+
   /** Whether a stream ends with {@link Reason.NoLeader}, which reaches the application. */
   public boolean lacksLeaderFor(Caller caller) {
     return lacksLeader && caller.requireLeader();

@@ -126,9 +126,7 @@ public final class WaitingRequests {
                 ? null
                 : availability.refusalOfRequest(caller);
         case RENEWAL ->
-            !availability.renews() && caller.call().triesOtherMembers()
-                ? Availability.USE_ANOTHER_MEMBER
-                : null;
+            availability.divertsRenewalsOf(caller) ? Availability.USE_ANOTHER_MEMBER : null;
         // The write may still be applied. Only consensus knows whether it can be recalled.
         case WRITE -> null;
       };

@@ -9,6 +9,7 @@ import io.cairn.kernel.admission.MemoryAdmission;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.peer.LeaderForwarder;
 import io.cairn.kernel.request.Availability;
+import io.cairn.kernel.virtual.MobileCall;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.store.AnswerRoom;
@@ -468,5 +469,19 @@ final class LeaseFacadeTest {
   private static Reason reasonOf(CompletableFuture<?> stage) {
     assertThat(stage).isCompletedExceptionally();
     return ((StoreException) stage.exceptionNow()).reason();
+  }
+
+  @Test
+  void renewalsMoveBeforeTheyAreDueIfTheLeaderIsOutOfReach() {
+    List<Reason> ends = new ArrayList<>();
+    try (var renewals =
+        world.leases.open(new Caller(null, null, false, false, new MobileCall()), ends::add)) {
+      world.memberStatus.availability(
+          new Availability(Availability.Obstacle.ISOLATED, false, false));
+      world.time.passMillis(1);
+
+      assertThat(ends).containsExactly(Availability.USE_ANOTHER_MEMBER);
+      assertThat(renewals.keepAlive(1)).isCompletedExceptionally();
+    }
   }
 }
