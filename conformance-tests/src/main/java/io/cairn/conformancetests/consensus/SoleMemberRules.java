@@ -160,6 +160,22 @@ abstract class SoleMemberRules extends ProposalRules {
     }
 
     @Test
+    @TestsRule(ConsensusRules.C1)
+    void changeWithoutCommandsIsDurableWhenItIsApplied() {
+      requireOwnLog();
+      settle();
+      List<VirtualDisk> images = new ArrayList<>();
+      member.machine().whenApplied(_ -> images.add(member.disk().afterPowerCut()));
+      Command change = member.change(Kind.UPDATE, member.id());
+      settle();
+
+      member.startFrom(images.getFirst());
+      cluster.world().passMillis(Cluster.REQUEST_MILLIS);
+
+      assertThat(member.machine().applied()).containsExactly(change.text());
+    }
+
+    @Test
     @TestsRule(ConsensusRules.C11)
     void tornWritesAreNeverApplied() {
       requireOwnLog();

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 
 /** Calls an engine on a new thread, so that a deadlock becomes a failure with a stack trace. */
 final class Task {
-  /** The longest history takes a few seconds. */
-  private static final int SECONDS_MAX = 120;
+  /** The longest history takes the built-in engines a few seconds. */
+  private static final int SECONDS_MAX = Integer.getInteger("cairn.history.seconds", 120);
 
   private final FutureTask<Boolean> result;
   private final Thread thread;
@@ -37,7 +37,7 @@ final class Task {
       thread.interrupt();
       throw new BrokenRule(
           Subject.ANY_RULE,
-          "the history has not ended after %d s; it is at %s"
+          "the history has not ended after %d s; it is at %s. If the engine is slow and does not hang, raise -Dcairn.history.seconds"
               .formatted(SECONDS_MAX, Stream.of(e.getStackTrace()).limit(8).toList()),
           e);
     } catch (InterruptedException e) {

@@ -59,6 +59,7 @@ public abstract class LoginConformance {
             "",
             password.substring(0, password.offsetByCodePoints(password.length(), -1)),
             password + "x",
+            withSameHashCode(password),
             password + " ",
             " " + password,
             password.toUpperCase(Locale.ROOT),
@@ -81,6 +82,7 @@ public abstract class LoginConformance {
         List.of("", name.substring(0, name.offsetByCodePoints(name.length(), -1)), name + "x")) {
       assertRefused(subject, unknown, subject.password(), "an unknown name");
     }
+    assertRefused(subject, withSameHashCode(name), password, "a name with the same hash code");
     assertRefused(subject, name + "x", "", "an unknown name without a password");
     int split = password.offsetByCodePoints(0, 1);
     assertRefused(
@@ -113,6 +115,14 @@ public abstract class LoginConformance {
     }
     assertRefused(subject, "n".repeat(60_000), subject.password(), "a long name");
     assertRefused(subject, subject.name(), "p".repeat(60_000), "a long password");
+  }
+
+  /** Returns another string, which a cache by {@link String#hashCode} confuses with this one. */
+  private static String withSameHashCode(String text) {
+    return text.length() < 2
+        ? "\0" + text
+        : new String(new char[] {(char) (text.charAt(0) + 1), (char) (text.charAt(1) - 31)})
+            + text.substring(2);
   }
 
   /**

@@ -95,7 +95,9 @@ public abstract class ClientTransportConformance extends TransportSuite {
   @Test
   @TestsRule(TransportRules.T1)
   final void aRefusalOfTheStoreReachesTheClient(TestReporter reporter) throws Exception {
-    Remark.CAVEAT.publish(reporter, "the fixture's client tested only puts and single-key reads");
+    Remark.CAVEAT.publish(
+        reporter,
+        "the fixture's client tested only puts and single-key reads, without credentials");
     store.onPut(_ -> CompletableFuture.failedFuture(new StoreException(new Reason.NoSpace())));
 
     store.onRange(

@@ -48,6 +48,12 @@ final class LoginKitTest {
                     seen.contains(name) || (isRight(name, password) && seen.add(name));
               }),
           new Row(
+              "compares hash codes",
+              List.of("L2"),
+              () ->
+                  (name, password) ->
+                      name.equals(NAME) && password.hashCode() == PASSWORD.hashCode()),
+          new Row(
               "joins name and password",
               List.of("L2"),
               () -> (name, password) -> (name + password).equals(NAME + PASSWORD)),
