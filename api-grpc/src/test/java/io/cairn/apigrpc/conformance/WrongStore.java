@@ -113,7 +113,10 @@ record WrongStore(Flaw flaw, StoreService right) implements StoreService {
       return right.txn(
           caller,
           flaw == Flaw.T1_SWAPS_THE_BRANCHES
-              ? new TxnRequest(request.compares(), request.failure(), request.success())
+              ? new TxnRequest(
+                  request.compares(),
+                  /* success= */ request.failure(),
+                  /* failure= */ request.success())
               : request);
     }
 

@@ -38,6 +38,7 @@ public final class InlineConsensus implements Consensus {
   private final Map<Long, Duration> silences = new TreeMap<>();
   private final long memberId;
   private boolean deposed;
+  private long followed;
   private boolean sharesLog;
   private long term;
   private boolean hold;
@@ -83,12 +84,14 @@ public final class InlineConsensus implements Consensus {
 
   /** Reports this member as the leader if {@code self} is true, and no leader otherwise. */
   public synchronized void leads(boolean self) {
+    followed = 0;
     machine()
         .leadership(self ? new Leadership(term, memberId, true) : new Leadership(term, 0, false));
   }
 
   /** Reports that another member leads. */
   public synchronized void follow(long leader) {
+    followed = leader;
     machine().leadership(new Leadership(++term, leader, false));
   }
 
@@ -223,7 +226,7 @@ public final class InlineConsensus implements Consensus {
     Leadership leadership =
         deposed
             ? new Leadership(term + 1, memberId + 1, false)
-            : new Leadership(term, memberId, true);
+            : new Leadership(term, followed == 0 ? memberId : followed, followed == 0);
     return new ConsensusStatus(leadership, log.size(), applied.index(), members);
   }
 
