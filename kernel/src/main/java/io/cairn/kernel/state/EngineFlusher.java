@@ -545,8 +545,8 @@ public final class EngineFlusher implements FlushedEngine {
         logBytesSinceBarrier += entryBytes;
       }
       engine.commit(mutations);
-      commitCount.increment();
       recent.flushed(position);
+      commitCount.increment();
       if (state != null) {
         committedIndex = state.appliedIndex();
       }
