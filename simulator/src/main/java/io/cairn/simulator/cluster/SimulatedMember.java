@@ -580,6 +580,7 @@ public final class SimulatedMember {
   void logged(String message, EventLog.Field... fields) {
     cluster.reached().count("log: " + message);
     rejoin.logged(message, fields);
+    rebuild().logged(message);
     if (message.startsWith("members have different data")) {
       cluster.found(
           new InvariantFailure(

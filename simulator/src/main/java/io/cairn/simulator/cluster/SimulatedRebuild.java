@@ -40,6 +40,7 @@ final class SimulatedRebuild {
   private boolean hasFoundDamage;
 
   private boolean areFaultsOver;
+  private boolean isRepairing;
   private int interruptionsLeft = 2;
 
   /** The damage that the engine may still have. */
@@ -80,7 +81,16 @@ final class SimulatedRebuild {
     } else if (!flipBit(current, perMille)) {
       return false;
     }
+    if (isRepairing) {
+      cluster.reached().count("replacement engines spoiled");
+    }
     return true;
+  }
+
+  void logged(String message) {
+    isRepairing =
+        message.equals("this member is repairing itself")
+            || (isRepairing && !message.equals("this member has repaired itself"));
   }
 
   private boolean flipBit(String current, int perMille) {

@@ -78,10 +78,12 @@ final class RebuildSimulationTest {
             "records damaged",
             "engines deleted",
             "log: the scrub has found damage in the storage engine");
+    // Damage to a replacement engine before it serves ends in one finished repair, not two.
     assertThat(reached.get("log: this member has repaired itself"))
         .isGreaterThanOrEqualTo(5 * 4)
         .isEqualTo(
             reached.getOrDefault("records damaged", 0L)
-                + reached.getOrDefault("engines deleted", 0L));
+                + reached.getOrDefault("engines deleted", 0L)
+                - reached.getOrDefault("replacement engines spoiled", 0L));
   }
 }
