@@ -94,7 +94,36 @@ final class Contenders {
     return departures
         .finishNow(key)
         .thenCompose(ignored -> store.kv().txn(caller, entry))
-        .thenApply(entered -> place(all.key(), put, entered));
+        .thenCompose(entered -> {
+          Place place = place(all.key(), put, entered);
+          return entered.succeeded() || place.oldest()
+              ? CompletableFuture.completedFuture(place)
+              : takeOver(caller, name, put, place);
+        });
+  }
+
+  /**
+   * Rewrites the key of an earlier wait, so that the end of that wait does not delete it. A client
+   * repeats its call on another member, and the first may notice the lost connection much later.
+   */
+  private CompletionStage<Place> takeOver(Caller caller, Bytes name, PutRequest put, Place place) {
+    long created = place.own().createRevision();
+    TxnRequest rewrite =
+        new TxnRequest(
+            List.of(createdAt(put.key(), created)),
+            List.of(put, RangeRequest.of(KeyRange.single(put.key()))),
+            List.of());
+    return store
+        .kv()
+        .txn(caller, rewrite)
+        .thenCompose(done -> {
+          if (!done.succeeded()) {
+            return enter(caller, name, put.lease(), put.value());
+          }
+          KeyValue own = KeyValueFormat.decode(firstRecord(done, 1).compact());
+          return CompletableFuture.completedFuture(
+              new Place(place.name(), own, false, done.header()));
+        });
   }
 
   private static Place place(Bytes name, PutRequest put, TxnResult entered) {
@@ -175,11 +204,15 @@ final class Contenders {
    * it holds if the key does not exist.
    */
   static Compare createdAt(Bytes key, long revision) {
+    return hasRevision(key, Compare.Target.CREATE, revision);
+  }
+
+  static Compare hasRevision(Bytes key, Compare.Target which, long revision) {
     return new Compare(
         Compare.Result.EQUAL,
-        Compare.Target.CREATE,
+        which,
         KeyRange.single(key),
-        new Compare.Operand.Numeric(Compare.Target.CREATE, revision));
+        new Compare.Operand.Numeric(which, revision));
   }
 
   private static Bytes joined(Bytes head, Bytes tail) {

@@ -5,6 +5,7 @@ import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.memory.MemoryCharge;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.Compare;
 import io.cairn.spi.store.DeleteRequest;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValue;
@@ -57,8 +58,8 @@ final class Departures {
   }
 
   /**
-   * Deletes {@code contender} with the permissions of {@code caller}. The deletion is sent even if
-   * the original call has already ended.
+   * Deletes {@code contender} with the permissions of {@code caller}, unless a later wait has
+   * rewritten it. The deletion is sent even if the original call has already ended.
    */
   @SuppressWarnings("ReferenceEquality") // Only Caller.LOCAL stands for the process itself.
   void add(Caller caller, KeyValue contender) {
@@ -76,7 +77,7 @@ final class Departures {
     KeyRange key = KeyRange.single(contender.key().compact());
     TxnRequest deletion =
         new TxnRequest(
-            List.of(Contenders.createdAt(key.key(), contender.createRevision())),
+            List.of(Contenders.hasRevision(key.key(), Compare.Target.MOD, contender.modRevision())),
             List.of(new DeleteRequest(key, false)),
             List.of());
     MemoryCharge charge = caller.call().memory().newLastingCharge();

@@ -96,6 +96,29 @@ final class LocksAndElectionsTest {
   }
 
   @Test
+  void repeatedWaitOutlivesTheFirstOne() throws Exception {
+    LockResponse held = lock("repeated", grant());
+    long lease = grant();
+    RangeRequest own =
+        RangeRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8("repeated/" + Long.toHexString(lease)))
+            .build();
+    CancellableContext call = Context.current().withCancellation();
+    Runnable waits = () -> lock("repeated", lease);
+    var _ = CompletableFuture.runAsync(call.wrap(waits), Thread::startVirtualThread);
+    Eventually.holds("two contenders", PATIENCE, () -> contenders("repeated") == 2);
+    CompletableFuture<Void> second = CompletableFuture.runAsync(waits, Thread::startVirtualThread);
+    Eventually.holds(
+        "the second wait", PATIENCE, () -> client.kv().range(own).getKvs(0).getVersion() == 2);
+
+    call.cancel(null);
+    var _ = client.lock().unlock(UnlockRequest.newBuilder().setKey(held.getKey()).build());
+
+    assertThat(second).succeedsWithin(PATIENCE);
+    assertThat(contenders("repeated")).isOne();
+  }
+
+  @Test
   void lockWhoseLeaseEndsWhileItWaitsIsRefused() throws Exception {
     LockResponse held = lock("expired", grant());
     long lease = grant();
