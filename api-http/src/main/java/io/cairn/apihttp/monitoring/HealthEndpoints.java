@@ -107,18 +107,18 @@ public final class HealthEndpoints {
    */
   private Map<String, Check> readiness() {
     Map<String, Check> checks = new LinkedHashMap<>(ready);
-    plugins
-        .health()
-        .forEach((name, problems) -> {
-          String text =
-              problems.stream()
-                  .filter(problem -> problem.severity() == HealthCheck.Severity.FAILURE)
-                  .map(problem -> problem.what() + " " + problem.remedy())
-                  .collect(Collectors.joining(" "))
-                  .replace('\n', ' ');
-          checks.putIfAbsent(name, _ -> done(text.isEmpty() ? null : text));
-        });
+    plugins.health().keySet().forEach(name -> checks.putIfAbsent(name, _ -> failureOfPlugin(name)));
     return checks;
+  }
+
+  private CompletionStage<@Nullable String> failureOfPlugin(String name) {
+    String text =
+        plugins.health().getOrDefault(name, List.of()).stream()
+            .filter(problem -> problem.severity() == HealthCheck.Severity.FAILURE)
+            .map(problem -> problem.what() + " " + problem.remedy())
+            .collect(Collectors.joining(" "))
+            .replace('\n', ' ');
+    return done(text.isEmpty() ? null : text);
   }
 
   private @Nullable Endpoint probe(
@@ -152,11 +152,16 @@ public final class HealthEndpoints {
     }
 
     String whileStarting = path.startsWith("/livez") ? null : STARTING;
-    checks.forEach((name, check) ->
-        running.put(
-            name,
-            (services == null ? done(whileStarting) : check.run(services.store()))
-                .toCompletableFuture()));
+    checks.forEach((name, check) -> {
+      // The read may wait for the end of an outage, which would outdate the later checks.
+      CompletableFuture<?> read = running.get(LINEARIZABLE_READ);
+      CompletableFuture<?> turn = read == null ? CompletableFuture.allOf() : read;
+      running.put(
+          name,
+          turn.thenComposeAsync(
+              _ -> services == null ? done(whileStarting) : check.run(services.store()),
+              response::execute));
+    });
     response.when(
         CompletableFuture.allOf(running.values().toArray(CompletableFuture[]::new)),
         _ -> results.complete(running));
