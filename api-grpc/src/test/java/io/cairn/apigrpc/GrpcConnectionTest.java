@@ -164,7 +164,11 @@ final class GrpcConnectionTest {
       client.passMillis(999);
       assertThat(client.read()).isEmpty();
       client.passMillis(1);
-      assertThat(client.read()).containsExactly("RST_STREAM " + stream + " CANCEL");
+      assertThat(client.read())
+          .singleElement()
+          .asString()
+          .startsWith("TRAILERS " + stream)
+          .contains("grpc-status=4");
     }
     assertThat(waiting)
         .map(caller -> caller.call().ended())

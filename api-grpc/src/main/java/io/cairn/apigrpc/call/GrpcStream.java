@@ -64,7 +64,21 @@ public final class GrpcStream extends ServerCall<Bytes, Reply>
     call = (EventLoopCall) begun;
     requests = new RequestReader(stream, call, headers.isGzip(), requestedAtStart);
     if (headers.hasTimeout()) {
-      deadline = deadlines.add(headers.timeoutNanos(), () -> stream.reset(ErrorCode.CANCEL));
+      deadline = deadlines.add(headers.timeoutNanos(), this::expire);
+    }
+  }
+
+  /**
+   * nginx takes a reset before the response for a failed member, and then refuses other clients.
+   */
+  private void expire() {
+    if (areHeadersSent) {
+      stream.reset(ErrorCode.CANCEL);
+    } else {
+      isCancelled = true;
+      stream.writeTrailers(
+          GrpcHeaders.trailersOnly(
+              Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded")));
     }
   }
 
@@ -94,7 +108,7 @@ public final class GrpcStream extends ServerCall<Bytes, Reply>
   @Override
   public void closed(boolean isComplete) {
     isClosed = true;
-    isCancelled = !isComplete;
+    isCancelled |= !isComplete;
     if (deadline != null) {
       deadline.remove();
     }
@@ -102,10 +116,10 @@ public final class GrpcStream extends ServerCall<Bytes, Reply>
       return;
     }
     requests.close();
-    if (isComplete) {
-      call.onComplete();
-    } else {
+    if (isCancelled) {
       call.onCancel();
+    } else {
+      call.onComplete();
     }
   }
 
