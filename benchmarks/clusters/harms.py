@@ -46,6 +46,18 @@ def kind(harm: Harm) -> Harm:
                         login if login == "password" and harm.what.endswith("lost") else ""), harm.what)
 
 
+def is_postponed(harm: Harm, own: Iterable[Harm], control: Iterable[Harm]) -> bool:
+    """Whether the same request of the same application failed more often on the control, though at other times.
+
+    A member that serves for longer is left later by a proxy, which fails requests when it leaves.
+    """
+    request, is_request, _ = harm.what.partition(" deadline ")
+
+    def failures(harms: Iterable[Harm]) -> int:
+        return sum(other.victim == harm.victim and other.what.startswith(request) for other in harms)
+    return bool(is_request) and failures(own) < failures(control)
+
+
 def examine(clusters: Clusters, scenario: str, rounds: int, agents: dict[str, Agent]) -> int:
     """Prints and counts the harms that a server has in some round and in each repeat, and the control never."""
     control = list(clusters)[-1][0]
@@ -56,7 +68,8 @@ def examine(clusters: Clusters, scenario: str, rounds: int, agents: dict[str, Ag
         harms = endure({key: c for key, c in clusters.items() if key[0] in {control, *names}}, FAULTS[scenario], crowd, agents)
         print(f"{scenario}: harms of {len(crowd)} applications:", ", ".join(f"{name} {len(found)}" for name, found in harms.items()), flush=True)
         usual.update(map(kind, harms[control]))
-        return {(name, harm): example for name, found in harms.items() for harm, example in found.items()}
+        return {(name, harm): example for name, found in harms.items() for harm, example in found.items()
+                if not is_postponed(harm, found, harms[control])}
 
     def unusual() -> list[tuple[str, Harm]]:
         return [(name, harm) for name, harm in suspects if kind(harm) not in usual]
