@@ -9,6 +9,7 @@ import io.cairn.environment.FileDisk;
 import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.directory.MemberIdentity;
+import io.cairn.kernel.records.RevisionKey;
 import io.cairn.kernel.state.StoredNumbers;
 import io.cairn.kernel.state.Tables;
 import io.cairn.restore.RestoredRows;
@@ -19,6 +20,8 @@ import io.cairn.spi.storage.StorageOptions;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.storage.files.DirectoryLock;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.KeyValue;
+import io.cairn.spi.store.KeyValueFormat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -51,10 +54,52 @@ final class SnapshotTest {
 
     assertThat(run.err())
         .contains(
-            "verifying: 24 of 24 KiB (100%), step 1 of 4",
-            "checking: 24 of 24 KiB (100%), step 2 of 4")
-        .containsPattern("restoring: (\\d+) of \\1 rows \\(100%\\), step 3 of 4")
-        .containsPattern("comparing: (\\d+) of \\1 rows \\(100%\\), step 4 of 4");
+            "verifying: 24 of 24 KiB (100%), step 1 of 3",
+            "restoring: 24 of 24 KiB (100%), step 2 of 3")
+        .containsPattern("comparing: (\\d+) of \\1 rows \\(100%\\), step 3 of 3");
+  }
+
+  @Test
+  void veryLargeValueIsRestored() throws IOException {
+    KeyValue large = new KeyValue(Bytes.utf8("k"), 2, 2, 1, Bytes.of(new byte[33 << 20]), 0);
+    Path file =
+        new TestBackup()
+            .entry("key", RevisionKey.encode(2, 0, false), KeyValueFormat.encode(large))
+            .write(scratch.resolve("b.db"));
+
+    ToolRun run =
+        run("snapshot", "restore", file.toString(), "--data-dir=" + scratch.resolve("data"));
+
+    assertThat(run.exitCode()).as(run.err()).isZero();
+  }
+
+  @Test
+  void fileThatChangesAfterItsVerificationIsNotRestored() throws IOException {
+    Path file = new TestBackup().keys(3).write(scratch.resolve("b.db"));
+    Path data = scratch.resolve("data");
+    ByteArrayOutputStream err =
+        new ByteArrayOutputStream() {
+          @Override
+          public synchronized void write(byte[] bytes, int offset, int length) {
+            super.write(bytes, offset, length);
+            if (toString(UTF_8).contains("restoring: ")) {
+              assertThat(file.toFile().setLastModified(1000)).isTrue();
+            }
+          }
+        };
+
+    ToolRun run =
+        ToolRun.of(
+            new TestFounding(),
+            err,
+            "snapshot",
+            "restore",
+            file.toString(),
+            "--initial-cluster=default=http://one:2380",
+            "--data-dir=" + data);
+
+    assertThat(run.err()).contains("the file changed while it was read");
+    assertThat(data).doesNotExist();
   }
 
   @Test
@@ -330,7 +375,7 @@ final class SnapshotTest {
     @Override
     public synchronized void write(byte[] bytes, int offset, int length) {
       super.write(bytes, offset, length);
-      if (lock == null && toString(UTF_8).contains("checking: ")) {
+      if (lock == null && toString(UTF_8).contains("verifying: ")) {
         try {
           var _ = new MemberDirectory(new FileDisk(data), "data").create("lmdb", CLUSTER, 1, 1);
           Files.createDirectory(data.resolve("member/engine-1"));

@@ -29,16 +29,14 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Converts a backup into the rows of an engine. The first pass checks everything and writes
- * nothing. The second pass writes to an engine. The checksums of both passes must agree.
+ * Converts a backup into the rows of an engine. It checks each record before it writes it.
  *
  * <p>This class restores the leases, the alarms, and the history of keys, including each key's
  * revisions, version and lease. The member list is replaced with the founders of the new cluster.
  *
- * <p><b>Blocking.</b> A pass blocks until everything has been read and written. <b>Failure.</b>
+ * <p><b>Blocking.</b> A call blocks until everything has been read and written. <b>Failure.</b>
  * {@link BackupException} for invalid content; {@link io.cairn.spi.storage.StorageException} from
  * the engine.
  */
@@ -66,8 +64,8 @@ public final class Restoration {
    * @param compactRevision the oldest readable revision, or -1 if all revisions are readable
    * @param rows the number of rows in all tables
    * @param bytes the size of their keys and values
-   * @param checksum the checksum of all rows, by which passes are compared
-   * @param digest the SHA-256 of all rows; empty after a dry run
+   * @param checksum the checksum of all rows, with which the engine is compared
+   * @param digest the SHA-256 of all rows
    */
   public record Content(
       long revision, long compactRevision, long rows, long bytes, Bytes checksum, Bytes digest) {}
@@ -103,11 +101,6 @@ public final class Restoration {
     return Math.ceilDiv(highest - revision + BUMP_STEP / 10, BUMP_STEP) * BUMP_STEP;
   }
 
-  /** Performs a dry run, which reads and validates the whole source without writing anything. */
-  public Content check(Progress progress) throws IOException {
-    return new Run(new Target(_ -> {}, () -> {}), progress, null).run();
-  }
-
   /** Writes everything to the empty {@code engine} and makes it durable. */
   public Content fill(StorageEngine engine, Progress progress) throws IOException {
     return fill(Target.of(engine), progress);
@@ -115,7 +108,7 @@ public final class Restoration {
 
   /** Writes everything to {@code target} and makes it durable. */
   public Content fill(Target target, Progress progress) throws IOException {
-    return new Run(target, progress, ContentDigest.sha256()).run();
+    return new Run(target, progress).run();
   }
 
   /**
@@ -157,10 +150,9 @@ public final class Restoration {
   private final class Run {
     private final BulkLoader loader;
     private final ContentDigest checksum = ContentDigest.checksum();
-    private final @Nullable ContentDigest digest;
+    private final ContentDigest digest = ContentDigest.sha256();
 
-    Run(Target target, Progress progress, @Nullable ContentDigest digest) {
-      this.digest = digest;
+    Run(Target target, Progress progress) {
       this.loader = new BulkLoader(target, progress);
     }
 
@@ -199,14 +191,12 @@ public final class Restoration {
           loader.rows(),
           loader.bytes(),
           checksum.result(),
-          digest == null ? Bytes.EMPTY : digest.result());
+          digest.result());
     }
 
     private void begin(Table table) {
       checksum.begin(table);
-      if (digest != null) {
-        digest.begin(table);
-      }
+      digest.begin(table);
     }
 
     private void putLease(LeaseRegistry.Lease lease) {
@@ -226,9 +216,7 @@ public final class Restoration {
 
     private void put(Mutation.Put mutation) {
       checksum.add(mutation.key(), mutation.value());
-      if (digest != null) {
-        digest.add(mutation.key(), mutation.value());
-      }
+      digest.add(mutation.key(), mutation.value());
       loader.add(mutation);
     }
   }

@@ -158,15 +158,11 @@ final class BackupFuzzTarget {
     var _ = unlessRefused(() -> BackupStatus.of(backup));
     var _ = unlessRefused(() -> BackupHash.of(backup, 0));
     Restoration restoration = new Restoration(backup, FOUNDERS, 0);
-    Restoration.Content predicted = unlessRefused(() -> restoration.check(SILENT));
-    if (predicted != null) {
-      StorageOptions options = new StorageOptions(Path.of("."), Tables.ALL, 1 << 20, Path.of("."));
-      try (StorageEngine engine = new MemoryBackend().open(options)) {
-        Restoration.Content written = restoration.fill(engine, SILENT);
-        assertThat(written.rows()).isEqualTo(predicted.rows());
-        assertThat(Restoration.checksum(engine, SILENT))
-            .isEqualTo(predicted.checksum())
-            .isEqualTo(written.checksum());
+    StorageOptions options = new StorageOptions(Path.of("."), Tables.ALL, 1 << 20, Path.of("."));
+    try (StorageEngine engine = new MemoryBackend().open(options)) {
+      Restoration.Content written = unlessRefused(() -> restoration.fill(engine, SILENT));
+      if (written != null) {
+        assertThat(Restoration.checksum(engine, SILENT)).isEqualTo(written.checksum());
         assertThat(Restoration.digest(engine, SILENT)).isEqualTo(written.digest());
       }
     }

@@ -142,18 +142,14 @@ final class RestorationTest {
   }
 
   @Test
-  void everythingIsReadBeforeAnythingIsWritten() throws IOException {
+  void engineHasTheChecksumAndDigestOfTheContent() throws IOException {
     Backup backup = new EtcdBuckets().put("a", 2, 2, 1, 0).lease(5, 60, 0).backup();
     Restoration restoration = new Restoration(backup, FOUNDERS, 0);
 
-    Restoration.Content checked = restoration.check(SILENT);
-
-    assertThat(rows(Tables.META)).isEmpty();
     Restoration.Content written = restoration.fill(engine, SILENT);
-    assertThat(written.rows()).isEqualTo(checked.rows());
-    assertThat(Restoration.checksum(engine, SILENT))
-        .isEqualTo(checked.checksum())
-        .isEqualTo(written.checksum());
+
+    assertThat(Restoration.checksum(engine, SILENT)).isEqualTo(written.checksum());
+
     assertThat(Restoration.digest(engine, SILENT)).isEqualTo(written.digest());
   }
 
@@ -279,7 +275,8 @@ final class RestorationTest {
   }
 
   private static Restoration.Content check(EtcdBuckets etcd, long bump) throws IOException {
-    return new Restoration(etcd.backup(), FOUNDERS, bump).check(SILENT);
+    return new Restoration(etcd.backup(), FOUNDERS, bump)
+        .fill(new BulkLoader.Target(_ -> {}, () -> {}), SILENT);
   }
 
   private Restoration.Content restore(EtcdBuckets etcd, long bump) throws IOException {

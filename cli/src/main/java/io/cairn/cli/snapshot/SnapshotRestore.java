@@ -15,6 +15,9 @@ import io.cairn.restore.Restoration;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.storage.StorageException;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 
 /** Restores a backup file, for {@code cairnutl} and for the server's first start. */
 public final class SnapshotRestore {
@@ -33,7 +36,7 @@ public final class SnapshotRestore {
     this.skipsHash = options.isOn(SKIP_HASH_CHECK);
   }
 
-  /** Verifies the whole backup, and then creates {@code member} from it. */
+  /** Verifies the hash of the backup, and then creates {@code member} from it. */
   public void into(RestoredMember member, EventLog log, ProgressLine progress)
       throws ToolException {
     log.info(
@@ -42,7 +45,8 @@ public final class SnapshotRestore {
         field("data-dir", member.dataDir().toString()),
         field("backend", member.backendName()));
     try (BackupFile file = BackupFile.open(path)) {
-      progress.plan(skipsHash ? 3 : 4);
+      FileTime verified = modified();
+      progress.plan(skipsHash ? 2 : 3);
       Backup backup =
           Backup.open(
               skipsHash
@@ -50,7 +54,8 @@ public final class SnapshotRestore {
                   : reading(file, progress, "verifying", () -> DatabaseReader.openVerified(file)));
       judge(backup, log);
       Restoration.Content content =
-          restore(new Restoration(backup, member.founders(), bump), file, member, progress);
+          restore(
+              new Restoration(backup, member.founders(), bump), file, verified, member, progress);
       log.info(
           "restored snapshot",
           field("path", path),
@@ -65,20 +70,25 @@ public final class SnapshotRestore {
     }
   }
 
-  private static Restoration.Content restore(
-      Restoration restoration, BackupFile file, RestoredMember member, ProgressLine progress)
+  private Restoration.Content restore(
+      Restoration restoration,
+      BackupFile file,
+      FileTime verified,
+      RestoredMember member,
+      ProgressLine progress)
       throws IOException, ToolException {
-    Restoration.Content checked =
-        reading(file, progress, "checking", () -> restoration.check((_, _) -> {}));
-    ProgressLine.Step restoring = progress.rows("restoring", checked.rows());
     return member.create(target -> {
-      Restoration.Content written = restoration.fill(target, (rows, _) -> restoring.at(rows));
-      if (!written.checksum().equals(checked.checksum())) {
+      Restoration.Content written =
+          reading(file, progress, "restoring", () -> restoration.fill(target, (_, _) -> {}));
+      if (!modified().equals(verified)) {
         throw new BackupException("the file changed while it was read; restore again");
       }
-      restoring.end();
       return written;
     });
+  }
+
+  private FileTime modified() throws IOException {
+    return Files.getLastModifiedTime(Path.of(path));
   }
 
   /** Runs a step that reads {@code file}, and reports the bytes read as its progress. */

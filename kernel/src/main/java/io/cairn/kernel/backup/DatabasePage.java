@@ -17,11 +17,8 @@ import java.nio.ByteOrder;
  */
 @OnLane("caller")
 final class DatabasePage {
-  /**
-   * The size limit of a key and its value together. It is larger than a member's request size
-   * limit, but small enough for the heap.
-   */
-  static final int ENTRY_BYTES_MAX = 32 << 20;
+  /** The size limit of a key and its value together. It exceeds that of any request. */
+  private static final int ENTRY_BYTES_MAX = 1025 << 20;
 
   private static final int HELD_BYTES = 64 << 10;
   private static final long INLINE = -1;
