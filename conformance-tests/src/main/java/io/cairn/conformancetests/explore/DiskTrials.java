@@ -185,7 +185,7 @@ final class DiskTrials {
                 .run(AFTER_RECOVERY);
           } catch (BrokenRule e) {
             throw new BrokenRule(
-                e.rule(),
+                e.rule().equals(Subject.ANY_RULE) ? "S4" : e.rule(),
                 "when the disk works again, the recovery fails " + e.getMessage(),
                 e.getCause());
           }

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +63,7 @@ final class Execution {
   private final Path directory;
   private final @Nullable Trace trace;
   private final @Nullable Fault fault;
+  private final AtomicInteger stepsBegun = new AtomicInteger();
   private final List<Mark> marks = new ArrayList<>();
   private final Map<Integer, CheckedView> views = new TreeMap<>();
   private final Queue<CheckedView.Returned> returned = EvictingQueue.create(RETURNED_KEPT);
@@ -100,7 +102,7 @@ final class Execution {
    */
   List<Mark> run(List<Step> steps) {
     try {
-      new Task(() -> runAndRelease(steps)).join();
+      new Task(() -> runAndRelease(steps)).join(stepsBegun::get);
     } catch (BrokenRule e) {
       throw new BrokenRule(
           e.rule(), position + ": " + e.getMessage(), Objects.requireNonNullElse(e.getCause(), e));
@@ -142,6 +144,7 @@ final class Execution {
   }
 
   private void execute(Step step) {
+    stepsBegun.incrementAndGet();
     switch (step) {
       case Step.Commit commit -> commit(commit.edits());
       case Step.FailCommit commit -> failCommit(Batch.expand(commit.edits()));
@@ -162,7 +165,7 @@ final class Execution {
       case Step.Get get -> read(get.view(), view -> view.get(get.table(), get.keys()));
       case Step.Scan scan -> read(scan.view(), view -> view.scan(scan));
       case Step.Race race -> race(race);
-      case Step.OnOtherThread other -> new Task(() -> execute(other.step())).join();
+      case Step.OnOtherThread other -> new Task(() -> execute(other.step())).join(stepsBegun::get);
     }
   }
 

@@ -7,11 +7,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
 /** Calls an engine on a new thread, so that a deadlock becomes a failure with a stack trace. */
 final class Task {
-  /** The longest history takes the built-in engines a few seconds. */
+  /** The longest step takes the built-in engines a few seconds. */
   private static final int SECONDS_MAX = Integer.getInteger("cairn.history.seconds", 120);
 
   private final FutureTask<Boolean> result;
@@ -28,16 +29,26 @@ final class Task {
 
   /** Waits for the work, and throws its failure as a {@link BrokenRule}. */
   void join() {
+    join(() -> 0);
+  }
+
+  /** Waits for as long as {@code progress} keeps changing. */
+  void join(IntSupplier progress) {
+    int before = progress.getAsInt();
     try {
       result.get(SECONDS_MAX, TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       throw blame(Objects.requireNonNullElse(e.getCause(), e));
     } catch (TimeoutException e) {
+      if (progress.getAsInt() != before) {
+        join(progress);
+        return;
+      }
       e.setStackTrace(thread.getStackTrace());
       thread.interrupt();
       throw new BrokenRule(
           Subject.ANY_RULE,
-          "the history has not ended after %d s; it is at %s. If the engine is slow and does not hang, raise -Dcairn.history.seconds"
+          "the step has not ended after %d s; it is at %s. If the engine is slow and does not hang, raise -Dcairn.history.seconds"
               .formatted(SECONDS_MAX, Stream.of(e.getStackTrace()).limit(8).toList()),
           e);
     } catch (InterruptedException e) {

@@ -2,7 +2,9 @@
 package io.cairn.conformancetests.report;
 
 import io.cairn.conformancetests.internal.UsedOptions;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.net.URLClassLoader;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
  * Loads a fixture. A fixture is a class, written by the plugin's author, that creates the subject
@@ -45,14 +48,14 @@ public final class FixtureJars {
             FixtureJars.class.getClassLoader());
     try {
       SubjectJars.enter(classes);
-      return type.cast(Class.forName(name, true, classes).getDeclaredConstructor().newInstance());
+      return create(Class.forName(name, true, classes), type);
     } catch (ClassNotFoundException e) {
       throw new CannotRunException("no class '%s' in %s".formatted(name, options.list(JAR)), e);
     } catch (InvocationTargetException e) {
       throw cannotCreate(name, Objects.requireNonNullElse(e.getCause(), e));
     } catch (ReflectiveOperationException | ClassCastException | LinkageError e) {
       throw new CannotRunException(
-          "'%s' is not a public %s with a public no-argument constructor: %s"
+          "'%s' is not a %s or a test class that returns one, with a no-argument constructor: %s"
               .formatted(name, type.getSimpleName(), e),
           e);
     }
@@ -82,6 +85,19 @@ public final class FixtureJars {
       }
       return examination.apply(fixture).withParameters(used.parameters()).withParameters(checksums);
     }
+  }
+
+  /** A subclass of a suite serves too, so that a project needs no second class for the command. */
+  private static <T> T create(Class<?> named, Class<T> type) throws ReflectiveOperationException {
+    Constructor<?> constructor = named.getDeclaredConstructor();
+    constructor.setAccessible(true);
+    Object instance = constructor.newInstance();
+    Optional<Method> fixture = ReflectionSupport.findMethod(named, "fixture");
+    if (type.isInstance(instance) || fixture.isEmpty()) {
+      return type.cast(instance);
+    }
+    fixture.get().setAccessible(true);
+    return type.cast(fixture.get().invoke(instance));
   }
 
   private static CannotRunException cannotCreate(String fixture, Throwable cause) {

@@ -42,6 +42,7 @@ final class RuleListener implements TestExecutionListener {
 
   static final String LEFT_OUT = "because of --rule or --fail-fast";
 
+  private static final long SILENCE_NANOS_MAX = 15_000_000_000L;
   private static final int MESSAGE_LINES_MAX = 14;
   private static final int LINE_CHARACTERS_MAX = 300;
   private static final int TRACE_CHARACTERS_MAX = 20_000;
@@ -63,6 +64,7 @@ final class RuleListener implements TestExecutionListener {
   private final Set<String> uncounted = new HashSet<>();
   private @Nullable TestPlan plan;
   private int classesStarted;
+  private long shownAt = System.nanoTime();
   private final Selection selection = Selection.ofThisRun();
 
   RuleListener(
@@ -113,11 +115,16 @@ final class RuleListener implements TestExecutionListener {
     }
   }
 
-  /** Reports the start of each test class, so that a log shows the progress of the run. */
+  /** Shows the progress of the run: each test class, and single tests if they are slow. */
   @Override
   public synchronized void executionStarted(TestIdentifier test) {
     TestPlan present = plan;
-    if (present == null || !isClass(test)) {
+    if (present == null || (!isClass(test) && System.nanoTime() - shownAt < SILENCE_NANOS_MAX)) {
+      return;
+    }
+    shownAt = System.nanoTime();
+    if (!isClass(test)) {
+      steps.accept("  " + test.getDisplayName());
       return;
     }
     classesStarted++;

@@ -22,8 +22,12 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +35,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
@@ -39,7 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests the contract of {@code io.cairn.spi.transport} for a transport of any protocol. The fixture
- * supplies the client. Watches and credentials are not tested.
+ * supplies the client. Watches are not tested.
  */
 public abstract class ClientTransportConformance extends TransportSuite {
   private final List<ClientTransportFixture.Client> clients = new ArrayList<>();
@@ -95,9 +100,7 @@ public abstract class ClientTransportConformance extends TransportSuite {
   @Test
   @TestsRule(TransportRules.T1)
   final void aRefusalOfTheStoreReachesTheClient(TestReporter reporter) throws Exception {
-    Remark.CAVEAT.publish(
-        reporter,
-        "the fixture's client tested only puts and single-key reads, without credentials");
+    Remark.CAVEAT.publish(reporter, "the fixture's client tested only puts and single-key reads");
     store.onPut(_ -> CompletableFuture.failedFuture(new StoreException(new Reason.NoSpace())));
 
     store.onRange(
@@ -113,6 +116,59 @@ public abstract class ClientTransportConformance extends TransportSuite {
           .as("the caller of %s; Caller.LOCAL bypasses access control", asked.request())
           .isNotSameAs(Caller.LOCAL);
     }
+  }
+
+  @Test
+  @TestsRule(TransportRules.T1)
+  final void aLoginHoldsForItsOwnConnectionOnly(TestReporter reporter) throws Exception {
+    InetSocketAddress address = start(transport(), TransportOptions.DEFAULT);
+    ClientTransportFixture.Client earlier = connect(address);
+    ClientTransportFixture.Client ann = connect(address);
+    if (!logIn(ann, "ann")) {
+      Remark.CAVEAT.publish(
+          reporter, "credentials were not tested, because the fixture's client lacks logIn");
+      return;
+    }
+    ClientTransportFixture.Client bob = connect(address);
+    assertThat(logIn(bob, "bob")).isTrue();
+
+    assertToken(ann, "token-of-ann");
+    assertToken(bob, "token-of-bob");
+    assertToken(earlier, null);
+    ann.close();
+    ClientTransportFixture.Client later = connect(address);
+    assertToken(later, null);
+    // A protocol may check the password only with the next request.
+    assertFails(inBackground(() -> later.logIn("bob", "wrong") && later.get("k").isEmpty()));
+  }
+
+  @Test
+  @TestsRule(TransportRules.T1)
+  final void overlappingCallsGetTheirOwnResults() throws Exception {
+    Map<Bytes, CompletableFuture<RangeResult>> responses =
+        Map.of(
+            Bytes.utf8("a"), new CompletableFuture<>(), Bytes.utf8("b"), new CompletableFuture<>());
+    store.onRange(request -> Objects.requireNonNull(responses.get(request.range().key())));
+    InetSocketAddress address = start(transport(), TransportOptions.DEFAULT);
+    SequencedMap<String, Future<Optional<String>>> calls = new LinkedHashMap<>();
+    for (String key : List.of("a", "b")) {
+      ClientTransportFixture.Client client = connect(address);
+      calls.put(key, inBackground(() -> client.get(key)));
+      store.nextAsked();
+    }
+
+    calls
+        .reversed()
+        .forEach((key, call) -> {
+          Objects.requireNonNull(responses.get(Bytes.utf8(key)))
+              .complete(
+                  new RangeResult(
+                      StubStore.HEADER, List.of(StubStore.encoded(key, key + "1")), false, 1));
+          assertThat(call)
+              .as("the read of '%s' on its own connection", key)
+              .succeedsWithin(timeout)
+              .isEqualTo(Optional.of(key + "1"));
+        });
   }
 
   @Test
@@ -208,6 +264,24 @@ public abstract class ClientTransportConformance extends TransportSuite {
     ClientTransportFixture.Client client = fixture().connect(address);
     clients.add(client);
     return client;
+  }
+
+  private boolean logIn(ClientTransportFixture.Client client, String user) throws Exception {
+    return inBackground(() -> client.logIn(user, StubStore.PASSWORD))
+        .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private void assertToken(ClientTransportFixture.Client client, @Nullable String token)
+      throws InterruptedException {
+    assertThat(put(client, "v")).succeedsWithin(timeout);
+    assertThat(inBackground(() -> client.get("k"))).succeedsWithin(timeout);
+    for (StubStore.Asked asked : List.of(store.nextAsked(), store.nextAsked())) {
+      assertThat(asked.caller().token())
+          .as(
+              "the token of %s, when ann and bob have each logged in on one connection",
+              asked.request())
+          .isEqualTo(token);
+    }
   }
 
   private void assertFails(Future<?> call) {

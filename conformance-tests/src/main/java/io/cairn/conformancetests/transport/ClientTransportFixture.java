@@ -21,6 +21,15 @@ public interface ClientTransportFixture extends TransportFixture {
 
     /** Reads a key. The call must result in exactly one range request to the store. */
     Optional<String> get(String key) throws IOException;
+
+    /**
+     * Makes the later calls of this connection as a user.
+     *
+     * @return false if the protocol has no passwords, which is the default
+     */
+    default boolean logIn(String user, String password) throws IOException {
+      return false;
+    }
   }
 
   /** Connects to an address that the transport serves. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.transport;
 
+import io.cairn.spi.store.AuthRequest;
+import io.cairn.spi.store.AuthResult;
 import io.cairn.spi.store.AuthService;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
@@ -19,7 +21,9 @@ import io.cairn.spi.store.PutResult;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.RangeResult;
 import io.cairn.spi.store.RangeStream;
+import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.ResponseHeader;
+import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.store.TxnRequest;
 import io.cairn.spi.store.TxnResult;
@@ -46,6 +50,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class StubStore implements StoreService {
   static final ResponseHeader HEADER = new ResponseHeader(7, 8, 9, 2);
+
+  /** The password of every user. */
+  static final String PASSWORD = "Secret1";
 
   /** A request as it reached the store. */
   record Asked(Caller caller, Object request) {}
@@ -169,7 +176,14 @@ final class StubStore implements StoreService {
 
   @Override
   public AuthService auth() {
-    return (caller, request) -> unasked(AuthService.class).execute(caller, request);
+    return (caller, request) -> {
+      if (!(request instanceof AuthRequest.Authenticate(String name, String password))) {
+        return unasked(AuthService.class).execute(caller, request);
+      }
+      return password.equals(PASSWORD)
+          ? done(new AuthResult.Token(HEADER, "token-of-" + name))
+          : CompletableFuture.failedFuture(new StoreException(new Reason.AuthenticationFailed()));
+    };
   }
 
   private static <T> T unasked(Class<T> facet) {

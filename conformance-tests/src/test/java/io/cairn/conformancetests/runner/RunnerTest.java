@@ -129,6 +129,19 @@ final class RunnerTest {
     }
   }
 
+  /** Stands for the test class of a project, which need not be public. */
+  private static final class ProjectSuite {
+    @SuppressWarnings("UnusedMethod") // The kit finds it by reflection.
+    TransportFixture fixture() {
+      return new IncompleteFixture();
+    }
+  }
+
+  @Test
+  void fixtureIsTakenFromATestClass() {
+    refused("com/example/Library", "transport", "--fixture", ProjectSuite.class.getName());
+  }
+
   @Test
   void startFailureIsOneLine() throws IOException {
     Path noise = Files.writeString(directory.resolve("noise.jar"), "this is not a jar");
@@ -167,8 +180,8 @@ final class RunnerTest {
     refused("cannot write the report to", "storage", "--jar", right, "--json", noise + "/x.json");
     refused("option '--fixture' is required", "consensus", "--jar", right);
     refused("no class 'com.example.Nowhere'", "consensus", "--fixture", "com.example.Nowhere");
-    refused("is not a public ConsensusFixture", "consensus", "--fixture", "java.lang.String");
-    refused("is not a public TransportFixture", "transport", "--fixture", "java.lang.Object");
+    refused("is not a ConsensusFixture", "consensus", "--fixture", "java.lang.String");
+    refused("is not a TransportFixture", "transport", "--fixture", "java.lang.Object");
   }
 
   @Test

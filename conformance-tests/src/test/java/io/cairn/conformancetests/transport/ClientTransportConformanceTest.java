@@ -12,11 +12,13 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 final class ClientTransportConformanceTest {
   @Test
   void transportForAnotherProtocolConforms() {
-    Report report = new TransportExamination("lines", new Lines(false)).run();
+    Report report = new TransportExamination("lines", new Lines(LineTransport.Flaw.NONE)).run();
 
     assertThat(report.resultsWith(Outcome.PASSED))
         .as(report::toText)
@@ -24,9 +26,10 @@ final class ClientTransportConformanceTest {
     assertThat(report.verdict()).startsWith("CONFORMANT").contains("the fixture's client");
   }
 
-  @Test
-  void hiddenRefusalsBreakT1() {
-    Report report = new TransportExamination("lines", new Lines(true)).run();
+  @ParameterizedTest
+  @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+  void flawBreaksT1(LineTransport.Flaw flaw) {
+    Report report = new TransportExamination("lines", new Lines(flaw)).run();
 
     assertThat(report.resultsWith(Outcome.FAILED))
         .as(report::toText)
@@ -34,10 +37,10 @@ final class ClientTransportConformanceTest {
         .containsExactly("T1");
   }
 
-  private record Lines(boolean hidesRefusals) implements ClientTransportFixture {
+  private record Lines(LineTransport.Flaw flaw) implements ClientTransportFixture {
     @Override
     public Transport transport() {
-      return new LineTransport(hidesRefusals);
+      return new LineTransport(flaw);
     }
 
     @Override
@@ -55,6 +58,12 @@ final class ClientTransportConformanceTest {
     @Override
     public Optional<String> get(String key) throws IOException {
       return Optional.of(call("get " + key)).filter(value -> !value.isEmpty());
+    }
+
+    @Override
+    public boolean logIn(String user, String password) throws IOException {
+      var _ = call("login " + user + " " + password);
+      return true;
     }
 
     private String call(String request) throws IOException {

@@ -2,6 +2,8 @@
 package io.cairn.conformancetests.transport;
 
 import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.store.AuthRequest;
+import io.cairn.spi.store.AuthResult;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
@@ -22,26 +24,37 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 
-/** A transport for the lines {@code put KEY VALUE} and {@code get KEY}. */
+/**
+ * A transport for the lines {@code put KEY VALUE}, {@code get KEY} and {@code login USER PASSWORD}.
+ */
 final class LineTransport implements Transport {
+  enum Flaw {
+    NONE,
+    HIDES_REFUSALS,
+    SHARES_LOGINS
+  }
+
   private static final Caller ANONYMOUS = new Caller(null, null, false, false, Caller.Call.ENDLESS);
 
   private static final int CALLS_MAX = 1000;
 
-  private final boolean hidesRefusals;
+  private final Flaw flaw;
+  private final AtomicReference<Caller> shared = new AtomicReference<>(ANONYMOUS);
   private final Queue<Closeable> sockets = new ConcurrentLinkedQueue<>();
   private final List<Thread> acceptors = new ArrayList<>();
   private final Semaphore calls = new Semaphore(CALLS_MAX);
   private volatile boolean draining;
 
-  LineTransport(boolean hidesRefusals) {
-    this.hidesRefusals = hidesRefusals;
+  LineTransport(Flaw flaw) {
+    this.flaw = flaw;
   }
 
   @Override
@@ -86,6 +99,8 @@ final class LineTransport implements Transport {
   }
 
   private void serve(Socket socket, StoreService store, TransportOptions options) {
+    AtomicReference<Caller> login =
+        flaw == Flaw.SHARES_LOGINS ? shared : new AtomicReference<>(ANONYMOUS);
     try (socket) {
       InputStream in = new BufferedInputStream(socket.getInputStream());
       while (true) {
@@ -96,7 +111,7 @@ final class LineTransport implements Transport {
         try {
           socket
               .getOutputStream()
-              .write((respond(store, words) + "\n").getBytes(StandardCharsets.US_ASCII));
+              .write((respond(store, login, words) + "\n").getBytes(StandardCharsets.US_ASCII));
         } finally {
           calls.release();
         }
@@ -106,13 +121,26 @@ final class LineTransport implements Transport {
     }
   }
 
-  private String respond(StoreService store, String[] words) {
+  private String respond(StoreService store, AtomicReference<Caller> login, String[] words) {
+    Caller caller = Objects.requireNonNull(login.get());
     try {
+      if (words.length == 3 && words[0].equals("login")) {
+        AuthResult result =
+            store
+                .auth()
+                .execute(caller, new AuthRequest.Authenticate(words[1], words[2]))
+                .toCompletableFuture()
+                .join();
+        login.set(
+            new Caller(
+                ((AuthResult.Token) result).token(), null, false, false, Caller.Call.ENDLESS));
+        return "+";
+      }
       if (words.length == 3 && words[0].equals("put")) {
         var _ =
             store
                 .kv()
-                .put(ANONYMOUS, PutRequest.of(Bytes.utf8(words[1]), Bytes.utf8(words[2])))
+                .put(caller, PutRequest.of(Bytes.utf8(words[1]), Bytes.utf8(words[2])))
                 .toCompletableFuture()
                 .join();
         return "+";
@@ -121,7 +149,7 @@ final class LineTransport implements Transport {
         List<Bytes> found =
             store
                 .kv()
-                .range(ANONYMOUS, RangeRequest.of(KeyRange.single(Bytes.utf8(words[1]))))
+                .range(caller, RangeRequest.of(KeyRange.single(Bytes.utf8(words[1]))))
                 .toCompletableFuture()
                 .join()
                 .kvs();
@@ -131,7 +159,7 @@ final class LineTransport implements Transport {
       }
       return "-unknown command";
     } catch (CompletionException e) {
-      return hidesRefusals ? "+" : "-refused";
+      return flaw == Flaw.HIDES_REFUSALS ? "+" : "-refused";
     }
   }
 

@@ -51,6 +51,12 @@ final class RedisPluginTest extends ClientTransportConformance {
       return call("GET", key).equals("$-1") ? Optional.empty() : Optional.of(in.readLine());
     }
 
+    @Override
+    public boolean logIn(String user, String password) throws IOException {
+      var _ = call("AUTH", user, password);
+      return true;
+    }
+
     private String call(String... words) throws IOException {
       StringBuilder request = new StringBuilder("*" + words.length + "\r\n");
       for (String word : words) {
