@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cairn.endtoend.DocumentedCommand;
+import java.io.BufferedReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,18 +30,35 @@ final class DocumentedCommandsTest {
     try (HttpServer server = HttpServer.start(folder)) {
       String address = server.request("").build().uri().toString();
       for (DocumentedCommand command : commands) {
-        String printed = run(command.line().replace("http://localhost:2379", address));
+        String printed = run(command, address);
         assertThat(printed).as(command.line()).matches(command::prints, command.output());
       }
     }
   }
 
-  private static String run(String command) throws Exception {
+  /** A command with a time limit reads an endless stream. It runs until it has printed enough. */
+  private static String run(DocumentedCommand command, String address) throws Exception {
+    String line =
+        command.line().replace("http://localhost:2379", address).replaceFirst("^curl ", "curl -s ");
+    boolean isEndless = line.contains("--max-time");
     Process shell =
-        new ProcessBuilder("sh", "-c", command.replaceFirst("^curl ", "curl -s "))
+        new ProcessBuilder(
+                "sh",
+                "-c",
+                isEndless ? "exec " + line.replaceFirst("--max-time \\d+", "--max-time 120") : line)
             .redirectErrorStream(true)
             .start();
-    return new String(shell.getInputStream().readAllBytes(), UTF_8);
+    try (BufferedReader output = shell.inputReader(UTF_8)) {
+      StringBuilder printed = new StringBuilder();
+      for (String next = output.readLine(); next != null; next = output.readLine()) {
+        if (command.prints(printed.append(next).append('\n').toString()) && isEndless) {
+          break;
+        }
+      }
+      return printed.toString();
+    } finally {
+      shell.destroy();
+    }
   }
 
   private static boolean isOnPath(String program) {
