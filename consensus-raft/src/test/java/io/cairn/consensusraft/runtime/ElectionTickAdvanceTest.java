@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** etcd's option {@code --initial-election-tick-advance}. */
@@ -54,22 +55,30 @@ final class ElectionTickAdvanceTest {
     return (cluster.world.nanos() - begun) / 1_000_000;
   }
 
-  @Test
-  void unconnectedMemberWaitsForMajority() {
-    RaftCluster cluster = new RaftCluster(15, 3);
-    cluster.leader();
-    cluster.members.values().forEach(Member::kill);
-    cluster.members.values().forEach(member -> member.advancesElectionTicks = true);
-    cluster.member(1).start();
-    cluster.world.passMillis(10_000);
-    long begun = cluster.world.nanos();
+  /**
+   * The third member is down, so {@code PeerInquiry} may drop the first campaign. The bound allows
+   * for that half timeout, the longest timeout after it, and the votes.
+   */
+  @ParameterizedTest(name = "-Dcairn.seed={0}")
+  @MethodSource("io.cairn.conformancetests.Seeds#ofThisRun")
+  void unconnectedMemberWaitsForMajority(long seed) {
+    for (int i = 0; i < 20; i++) {
+      RaftCluster cluster = new RaftCluster(seed + i, 3);
+      cluster.leader();
+      cluster.members.values().forEach(Member::kill);
+      cluster.members.values().forEach(member -> member.advancesElectionTicks = true);
+      cluster.member(1).start();
+      cluster.world.passMillis(10_000);
+      long begun = cluster.world.nanos();
+      assertThat(cluster.member(1).log.messages()).noneMatch(line -> line.contains("fast-forward"));
 
-    cluster.member(2).start();
-    cluster.leader();
+      cluster.member(2).start();
+      cluster.leader();
 
-    // The limit allows for the random part of the timeout plus the two remaining ticks.
-    assertThat(cluster.world.nanos() - begun)
-        .isLessThan((RaftCluster.ELECTION_MILLIS + 300) * 1_000_000L);
+      assertThat(cluster.member(2).log.messages()).anyMatch(line -> line.contains("fast-forward"));
+      assertThat(cluster.world.nanos() - begun)
+          .isLessThan((RaftCluster.ELECTION_MILLIS * 5 / 2 + 100) * 1_000_000L);
+    }
   }
 
   @ParameterizedTest

@@ -34,6 +34,7 @@ import io.cairn.virtualtime.VirtualDisk;
 import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualTime;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -103,6 +104,28 @@ final class ImageTest {
     // unusable.
     assertThat(reasons)
         .allMatch(reason -> reason.matches(".*(last compaction|format|header|frame).*"));
+  }
+
+  /** The kernel of R5 wrote the file, after the same calls of an {@link ImagedMember}. */
+  @Test
+  void imageOfR5EqualsAScanOfTheEngine() {
+    with(member -> {
+      member.fill("a");
+      member.fill("b");
+      member.fill("a");
+      var _ = member.run.kernel.lease().grant(Caller.LOCAL, 7, 600);
+      member.run.put("leased", "v", 7);
+      member.run.delete(KeyRange.prefix(Bytes.utf8("a1")));
+      member.run.delete(KeyRange.prefix(Bytes.utf8("b2")));
+      member.fill("b2");
+      member.awaitImage();
+      VirtualDisk disk = new VirtualDisk();
+      try (InputStream image = ImageTest.class.getResourceAsStream("r5.index")) {
+        disk.replace(ImageLocation.PATH, image.readAllBytes());
+      }
+
+      assertThat(load(disk, member.engine())).as("%s", reasons).isTrue();
+    });
   }
 
   @Test
