@@ -6,6 +6,7 @@ import static io.cairn.spi.environment.EventLog.field;
 import dagger.Module;
 import dagger.Provides;
 import io.cairn.kernel.Kernel;
+import io.cairn.kernel.cluster.FirstUse;
 import io.cairn.kernel.directory.EngineDirectories;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.spi.auth.AccessPlugin;
@@ -16,6 +17,8 @@ import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.network.MemberNetwork;
 import io.cairn.spi.storage.StorageEngine;
 import jakarta.inject.Singleton;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Provides the kernel, and shares its environment with the other parts. */
 @Module
@@ -45,13 +48,15 @@ interface KernelModule {
   @Provides
   static Kernel.Policy policy(
       MemberSettings settings, Replication replication, AutoRepair repair, MemberHost host) {
+    List<String> labels = new ArrayList<>(host.plugins().labels());
+    host.initialUsers().ifPresent(_ -> labels.add(FirstUse.AWAITS_USERS));
     return new Kernel.Policy(
         replication.joinMode(),
         settings.start().learnerServesReads(),
         settings.upkeep().scrubNanos(),
         repair.callbacks(),
         host.clientMemory(),
-        host.plugins().labels());
+        labels);
   }
 
   @Provides

@@ -7,6 +7,7 @@ import dagger.Lazy;
 import io.cairn.archive.archiver.Archiver;
 import io.cairn.kernel.Kernel;
 import io.cairn.kernel.availability.AvailabilityReport;
+import io.cairn.kernel.cluster.FirstUse;
 import io.cairn.kernel.cluster.IdAssignedException;
 import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.kernel.directory.EngineDirectories;
@@ -81,9 +82,6 @@ public final class MemberRun implements AutoCloseable {
   private Optional<Archiver> archiver = Optional.empty();
   private Optional<EngineRebuild.Fetch> fetch = Optional.empty();
 
-  /** Whether this start begins a cluster from a backup. */
-  private boolean isRestored;
-
   @Inject
   MemberRun(
       MemberSettings settings,
@@ -145,7 +143,6 @@ public final class MemberRun implements AutoCloseable {
     }
     Kernel kernel = parts.kernel.get();
     opened = Optional.of(kernel);
-    isRestored = home.identity().boot() == 1 && hasHistory(kernel);
     host.publish(kernel);
     archiver = parts.archiver.get();
     StoreFutures.relay(kernel.departed(), departed);
@@ -247,7 +244,12 @@ public final class MemberRun implements AutoCloseable {
   }
 
   private void awaitUsers(Kernel kernel, Steps steps) throws IOException {
-    boolean mayClose = host.closesStoreInUse() || isRestored || !hasHistory(kernel);
+    boolean mayClose =
+        host.closesStoreInUse()
+            || !FirstUse.hasServed(
+                kernel.members().membership(),
+                home.identity().memberId(),
+                kernel.published().state().revision());
     CompletableFuture<Void> created =
         host.initialUsers()
             .filter(_ -> mayClose)
@@ -258,16 +260,12 @@ public final class MemberRun implements AutoCloseable {
         _ -> steps.end(departed.isDone() ? new StartResult.Removed() : serving(kernel)));
   }
 
-  private static boolean hasHistory(Kernel kernel) {
-    return kernel.published().state().revision() > 1;
-  }
-
   private StartResult serving(Kernel kernel) {
     if (host.requiresAuthentication() && !kernel.auth().isEnabled()) {
       throw new StartRefusal(
           "the store is open, although users are configured. Initial users apply only to a store"
-              + " that never had users or roles, and a root password only to a new or restored"
-              + " one. Remove ETCD_ROOT_PASSWORD, ETCD_ROOT_PASSWORD_FILE and"
+              + " that never had users or roles, and a root password only to one that has not"
+              + " served yet. Remove ETCD_ROOT_PASSWORD, ETCD_ROOT_PASSWORD_FILE and"
               + " --initial-users-file (in the chart, auth.users). To enable authentication, then"
               + " run 'etcdctl user add root', or 'user passwd root' if that user exists, and"
               + " 'etcdctl auth enable'");

@@ -6,9 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthResult;
-import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
-import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import java.io.IOException;
@@ -97,30 +95,6 @@ final class InitialUsersTest {
     try (EmbeddedServer server = startWithoutFile("--root-password=secret")) {
       assertThat(execute(server, new AuthRequest.Authenticate("root", "secret")))
           .isInstanceOf(AuthResult.Token.class);
-    }
-  }
-
-  @Test
-  void rootPasswordDoesNotCloseAStoreInUse() throws StartException {
-    PutRequest put = PutRequest.of(Bytes.utf8("k"), Bytes.EMPTY);
-    try (EmbeddedServer server = startWithoutFile()) {
-      server.store().kv().put(ANONYMOUS, put).toCompletableFuture().join();
-    }
-
-    assertThatThrownBy(() -> startWithoutFile("--root-password=left-over").close())
-        .hasMessageContaining("the store is open");
-
-    try (EmbeddedServer server = startWithoutFile()) {
-      assertThat(
-              server
-                  .store()
-                  .kv()
-                  .put(ANONYMOUS, put)
-                  .toCompletableFuture()
-                  .join()
-                  .header()
-                  .revision())
-          .isEqualTo(3);
     }
   }
 

@@ -4,7 +4,9 @@ package io.cairn.kernel.cluster;
 import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.kernel.command.Command;
+import io.cairn.kernel.command.Feature;
 import io.cairn.kernel.request.Proposer;
+import io.cairn.kernel.request.StoreFutures;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
@@ -30,6 +32,7 @@ public final class AttributesPublisher {
   private static final long RETRY_NANOS = 500_000_000;
 
   private final Command.MemberAttributes attributes;
+  private final Supplier<CompletableFuture<List<String>>> labels;
   private final Proposer proposer;
   private final Scheduler scheduler;
   private final Lane lane;
@@ -47,12 +50,14 @@ public final class AttributesPublisher {
   /**
    * Creates a publisher that runs on {@code lane}.
    *
+   * @param labels finds, for each attempt, the labels to append to the version
    * @param knowsCluster whether this member knows the cluster's membership; used only in log
    *     messages
    * @param unreached describes the members that cannot be reached; used only in log messages
    */
   public AttributesPublisher(
       Command.MemberAttributes attributes,
+      Supplier<CompletableFuture<List<String>>> labels,
       Proposer proposer,
       Scheduler scheduler,
       Lane lane,
@@ -60,6 +65,7 @@ public final class AttributesPublisher {
       BooleanSupplier knowsCluster,
       Supplier<List<String>> unreached) {
     this.attributes = attributes;
+    this.labels = labels;
     this.proposer = proposer;
     this.scheduler = scheduler;
     this.lane = lane;
@@ -102,7 +108,21 @@ public final class AttributesPublisher {
       return;
     }
     long number = ++attempt;
-    var _ = proposer.propose(attributes).whenComplete((_, failure) -> ended(number, failure));
+    var _ =
+        labels
+            .get()
+            .thenCompose(found -> proposer.propose(labelled(found)))
+            .whenComplete((_, failure) ->
+                ended(number, failure == null ? null : StoreFutures.cause(failure)));
+  }
+
+  private Command.MemberAttributes labelled(List<String> found) {
+    return new Command.MemberAttributes(
+        attributes.memberId(),
+        attributes.name(),
+        attributes.clientUrls(),
+        Feature.withLabels(attributes.version(), found),
+        attributes.featureLevel());
   }
 
   private void ended(long number, @Nullable Throwable failure) {

@@ -59,9 +59,9 @@ public final class MemberLifecycle {
                 options.memberId(),
                 options.cluster().name(),
                 options.cluster().clientUrls(),
-                Feature.withLabels(
-                    Feature.announce(ApiVersion.SERVER, List.of(Feature.values())), labels),
+                Feature.announce(ApiVersion.SERVER, List.of(Feature.values())),
                 members.newestLevel()),
+            () -> FirstUse.confirm(labels, context, members),
             context.proposer(),
             context.scheduler(),
             context.background(),

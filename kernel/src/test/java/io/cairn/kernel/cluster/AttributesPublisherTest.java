@@ -32,6 +32,7 @@ final class AttributesPublisherTest implements Proposer, EventLog {
       new AttributesPublisher(
           new Command.MemberAttributes(
               0xa1, "m1", List.of("http://127.0.0.1:2379", "http://c:2379"), "3.7.1", 1),
+          () -> CompletableFuture.completedFuture(List.of()),
           this,
           time,
           time.lane("background"),

@@ -52,8 +52,7 @@ public final class InitialUsers {
 
   /** etcd ignores a root password, so one may be left over from Bitnami's image. */
   public static final Setting<Boolean> CLOSES_STORE_IN_USE =
-      SECTION.derive(
-          values -> FILE.of(values).isPresent() || !FirstStateOptions.RESTORE.of(values).isEmpty());
+      SECTION.derive(values -> FILE.of(values).isPresent());
 
   private InitialUsers() {}
 

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.cluster;
+
+import io.cairn.kernel.command.Feature;
+import io.cairn.kernel.request.ServiceContext;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The replicated record of whether a cluster has served clients (decision 070).
+ *
+ * <p>A member of any release publishes its attributes before it serves, and a restore discards
+ * them. So published attributes are that record, unless they have the label {@link #AWAITS_USERS}.
+ */
+public final class FirstUse {
+  /** Says that a member has found its cluster unused, and serves only after it has got users. */
+  public static final String AWAITS_USERS = "awaits-users";
+
+  private FirstUse() {}
+
+  /**
+   * Whether this member must regard its cluster as in use, as of the entries that it has applied.
+   */
+  public static boolean hasServed(Membership membership, long self, long revision) {
+    // Founders start in any order, and only one of them may have the password. So the others count
+    // only if the store has had a key.
+    boolean isBlank = revision == 1;
+    if (membership.releases().isEmpty()) {
+      // The attributes of a member are removed with it.
+      return !isBlank && !membership.removed().isEmpty();
+    }
+    return membership.releases().stream()
+        .filter(release -> !isBlank || release.member() == self)
+        .anyMatch(release -> !Feature.labelsOf(release.version()).contains(AWAITS_USERS));
+  }
+
+  /** Returns {@code labels}, but without {@link #AWAITS_USERS} if the cluster is in use. */
+  static CompletableFuture<List<String>> confirm(
+      List<String> labels, ServiceContext context, MemberRegistry members) {
+    List<String> others = labels.stream().filter(label -> !label.equals(AWAITS_USERS)).toList();
+    if (others.equals(labels) || context.callers().view().enabled()) {
+      return CompletableFuture.completedFuture(others);
+    }
+    // The new attributes replace this member's former ones, which may still be only in the log.
+    long self = context.options().memberId();
+    return context
+        .barrier()
+        .pass()
+        .thenApplyAsync(
+            state -> hasServed(members.membership(), self, state.revision()) ? others : labels,
+            context.background()::execute);
+  }
+}
