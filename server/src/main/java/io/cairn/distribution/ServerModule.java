@@ -50,9 +50,9 @@ interface ServerModule {
   /** Traces requests if tracing is enabled. */
   @Provides
   @Singleton
-  static RequestTracer tracer(ServerConfig config) {
+  static RequestTracer tracer(ServerConfig config, EventLog log) {
     return config.get(TracingOptions.TRACING).isPresent()
-        ? new OpenTelemetryTracer(config.get(TracingOptions.TRACING).get())
+        ? new OpenTelemetryTracer(config.get(TracingOptions.TRACING).get(), log)
         : RequestTracer.OFF;
   }
 

@@ -88,7 +88,9 @@ final class KeepAliveCall extends EventLoopCall
       attempt = Attempt.begin(environment.pacer(), Long.hashCode(id), Long.MAX_VALUE);
     }
     renewing = true;
-    var _ = open.keepAlive(id).whenComplete(this);
+    var _ =
+        (traced == null ? open.keepAlive(id) : traced.serve(id, () -> open.keepAlive(id)))
+            .whenComplete(this);
   }
 
   @Override

@@ -104,8 +104,9 @@ final class ServerStreamingCall<Q, P> extends EventLoopCall {
       return;
     }
     var _ =
-        opening
-            .open(caller, question)
+        (traced == null
+                ? opening.open(caller, question)
+                : traced.serve(question, () -> opening.open(caller, question)))
             .whenComplete((stream, refusal) -> {
               deliveredSource = stream;
               deliveredRefusal = refusal;

@@ -104,6 +104,13 @@ abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.
       return;
     }
     switch (WatchCommand.parse(message)) {
+      case WatchCommand.Create(var request) when traced != null ->
+          traced.serve(
+              request,
+              () -> {
+                watchers.create(request);
+                return request;
+              });
       case WatchCommand.Create create -> watchers.create(create.request());
       case WatchCommand.Cancel cancel -> watchers.cancel(cancel.watchId());
       case WatchCommand.Progress _ -> watchers.requestProgress();

@@ -3,11 +3,13 @@ package io.cairn.distribution.tracing;
 
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.opentelemetry.sdk.common.CompletableResultCode;
 import io.opentelemetry.sdk.common.export.GrpcResponse;
@@ -51,14 +53,26 @@ final class CollectorConnection implements GrpcSender {
 
   /** Creates a plaintext channel, which connects when the first message is sent. */
   CollectorConnection(GrpcSenderConfig config) {
+    Metadata headers = new Metadata();
+    config
+        .getHeadersSupplier()
+        .get()
+        .forEach((name, values) -> values.forEach(value -> headers.put(header(name), value)));
     this.channel =
-        NettyChannelBuilder.forTarget(config.getEndpoint().getAuthority()).usePlaintext().build();
+        NettyChannelBuilder.forTarget(config.getEndpoint().getAuthority())
+            .usePlaintext()
+            .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
+            .build();
     this.method =
         MethodDescriptor.newBuilder(BYTES, BYTES)
             .setType(MethodType.UNARY)
             .setFullMethodName(config.getFullMethodName())
             .build();
     this.timeoutNanos = config.getTimeout().toNanos();
+  }
+
+  static Metadata.Key<String> header(String name) {
+    return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
   }
 
   private static final class Response implements GrpcResponse {

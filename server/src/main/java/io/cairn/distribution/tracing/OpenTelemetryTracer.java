@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.tracing;
 
+import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.tracing.RequestTracer;
 import io.cairn.spi.tracing.TracedRequest;
 import io.opentelemetry.api.baggage.propagation.W3CBaggagePropagator;
 import io.opentelemetry.api.common.AttributeKey;
-import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.common.AttributesBuilder;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanBuilder;
@@ -18,15 +18,14 @@ import io.opentelemetry.context.Context;
 import io.opentelemetry.context.ContextKey;
 import io.opentelemetry.context.propagation.TextMapGetter;
 import io.opentelemetry.context.propagation.TextMapPropagator;
-import io.opentelemetry.exporter.otlp.trace.OtlpGrpcSpanExporter;
+import io.opentelemetry.sdk.autoconfigure.spi.internal.DefaultConfigProperties;
 import io.opentelemetry.sdk.common.export.GrpcSenderProvider;
 import io.opentelemetry.sdk.resources.Resource;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
-import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
 import io.opentelemetry.sdk.trace.samplers.Sampler;
-import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -40,8 +39,6 @@ public final class OpenTelemetryTracer implements RequestTracer, AutoCloseable {
   static final ContextKey<TracedRequest> REQUEST = ContextKey.named("cairn-request");
 
   private static final double PER_MILLION = 1e-6;
-
-  private static final Duration PERIOD = Duration.ofSeconds(1);
 
   /**
    * The time limit for flushing spans, so that an unresponsive collector cannot hold up shutdown.
@@ -85,18 +82,17 @@ public final class OpenTelemetryTracer implements RequestTracer, AutoCloseable {
    * Creates a tracer for the collector that {@code tracing} names. The tracer connects only when it
    * has something to send.
    */
-  public OpenTelemetryTracer(TracingOptions tracing) {
-    this(
-        tracing,
-        OtlpGrpcSpanExporter.builder()
+  public OpenTelemetryTracer(TracingOptions tracing, EventLog log) {
+    var variables =
+        new TracingVariables(DefaultConfigProperties.create(Map.of(), new Connections()), log);
+    SpanExporter exporter =
+        variables
+            .exporter()
             .setEndpoint("http://" + tracing.collector())
             .setComponentLoader(new Connections())
-            .build());
-  }
-
-  private OpenTelemetryTracer(TracingOptions tracing, SpanExporter exporter) {
+            .build();
     AttributesBuilder server =
-        Attributes.builder().put(AttributeKey.stringKey("service.name"), tracing.service());
+        variables.resource().put(AttributeKey.stringKey("service.name"), tracing.service());
     if (!tracing.instance().isEmpty()) {
       server.put(AttributeKey.stringKey("service.instance.id"), tracing.instance());
     }
@@ -108,7 +104,8 @@ public final class OpenTelemetryTracer implements RequestTracer, AutoCloseable {
         SdkTracerProvider.builder()
             .setResource(Resource.getDefault().merge(Resource.create(server.build())))
             .setSampler(Sampler.parentBased(ownRequests))
-            .addSpanProcessor(BatchSpanProcessor.builder(exporter).setScheduleDelay(PERIOD).build())
+            .setSpanLimits(variables.limits())
+            .addSpanProcessor(variables.batches(exporter))
             .build();
     this.tracer = provider.get("io.cairn");
   }
@@ -120,15 +117,17 @@ public final class OpenTelemetryTracer implements RequestTracer, AutoCloseable {
 
   @Override
   public @Nullable TracedRequest begin(String method, Function<String, @Nullable String> headers) {
-    int slash = method.indexOf('/');
     return followed(
+        method,
         tracer
             .spanBuilder(method)
             .setSpanKind(SpanKind.SERVER)
             .setParent(propagator.extract(Context.root(), headers, HEADERS))
+            .setAttribute("rpc.system.name", "grpc")
+            .setAttribute("rpc.method", method)
+            // Queries for earlier releases use these names.
             .setAttribute("rpc.system", "grpc")
-            .setAttribute("rpc.service", method.substring(0, slash))
-            .setAttribute("rpc.method", method.substring(slash + 1)));
+            .setAttribute("rpc.service", method.substring(0, method.indexOf('/'))));
   }
 
   @Override
@@ -136,15 +135,16 @@ public final class OpenTelemetryTracer implements RequestTracer, AutoCloseable {
     Function<String, @Nullable String> headers =
         header -> header.equals("traceparent") ? context : null;
     return followed(
+        name,
         tracer
             .spanBuilder(name)
             .setSpanKind(SpanKind.INTERNAL)
             .setParent(propagator.extract(Context.root(), headers, HEADERS)));
   }
 
-  private @Nullable TracedRequest followed(SpanBuilder builder) {
+  private @Nullable TracedRequest followed(String name, SpanBuilder builder) {
     Span span = builder.startSpan();
-    return span.getSpanContext().isSampled() ? new TracedSpan(tracer, span) : null;
+    return span.getSpanContext().isSampled() ? new TracedSpan(tracer, span, name) : null;
   }
 
   @Override

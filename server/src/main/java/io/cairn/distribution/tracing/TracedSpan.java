@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.tracing;
 
+import io.cairn.apiprotos.etcdserverpb.LeaseGrantRequest;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.CompactRequest;
@@ -9,6 +10,7 @@ import io.cairn.spi.store.Operation;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.TxnRequest;
+import io.cairn.spi.store.WatchRequest;
 import io.cairn.spi.tracing.TracedRequest;
 import io.grpc.Status;
 import io.opentelemetry.api.trace.Span;
@@ -22,6 +24,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -43,12 +47,14 @@ final class TracedSpan implements TracedRequest {
 
   private final Tracer tracer;
   private final Span call;
+  private final String method;
 
   // The span for the store's work. The thread that calls the store sets this field before any other
   // thread sees the request.
   private volatile @Nullable Span work;
 
-  TracedSpan(Tracer tracer, Span call) {
+  TracedSpan(Tracer tracer, Span call, String method) {
+    this.method = method;
     this.tracer = tracer;
     this.call = call;
   }
@@ -57,12 +63,30 @@ final class TracedSpan implements TracedRequest {
   public <R> R serve(Object question, Supplier<R> action) {
     Context context = Context.root().with(call);
     SpanBuilder builder = describe(question);
+    if (builder != null && (question instanceof WatchRequest || renewsLeases())) {
+      return serveInStream(builder.setParent(context).startSpan(), action);
+    }
     if (builder != null) {
       work = builder.setParent(context).startSpan();
     }
     try (Scope _ = context.with(OpenTelemetryTracer.REQUEST, this).makeCurrent()) {
       return action.get();
     }
+  }
+
+  /** A stream may last for days, so the span of each request ends with that request. */
+  private static <R> R serveInStream(Span span, Supplier<R> action) {
+    R result = action.get();
+    if (result instanceof CompletionStage<?> response) {
+      response.whenComplete((_, _) -> span.end());
+    } else {
+      span.end();
+    }
+    return result;
+  }
+
+  private boolean renewsLeases() {
+    return method.endsWith("/LeaseKeepAlive");
   }
 
   /**
@@ -73,7 +97,7 @@ final class TracedSpan implements TracedRequest {
     return switch (question) {
       case RangeRequest range ->
           tracer
-              .spanBuilder("range")
+              .spanBuilder(method.endsWith("/RangeStream") ? "range_streaming" : "range")
               .setAttribute("range_begin", text(range.range().key()))
               .setAttribute("range_end", text(range.range().end()))
               .setAttribute("rev", range.revision())
@@ -92,22 +116,68 @@ final class TracedSpan implements TracedRequest {
               .spanBuilder("compact")
               .setAttribute("is_physical", compact.physical())
               .setAttribute("rev", compact.revision());
+      case LeaseGrantRequest grant ->
+          tracer
+              .spanBuilder("lease_grant")
+              .setAttribute("id", grant.getID())
+              .setAttribute("ttl", grant.getTTL());
+      case Long lease when method.startsWith("etcdserverpb.Lease/") ->
+          tracer
+              .spanBuilder(renewsLeases() ? "lease_renew" : "lease_revoke")
+              .setAttribute("id", lease);
+      case WatchRequest watch ->
+          tracer
+              .spanBuilder("watch")
+              .setAttribute("key", text(watch.key()))
+              .setAttribute("range_end", text(watch.rangeEnd()))
+              .setAttribute("start_rev", watch.startRevision())
+              .setAttribute("progress_notify", watch.progressNotify())
+              .setAttribute("prev_kv", watch.prevKv())
+              .setAttribute("fragment", watch.fragment());
       default -> null;
     };
   }
 
   private SpanBuilder describe(TxnRequest txn) {
-    SpanBuilder builder =
-        tracer
-            .spanBuilder("txn")
-            .setAttribute("compare_len", txn.compares().size())
-            .setAttribute("success_len", txn.success().size())
-            .setAttribute("failure_len", txn.failure().size())
-            .setAttribute("read_only", isReadOnly(txn.success()) && isReadOnly(txn.failure()));
-    if (!txn.compares().isEmpty()) {
-      builder.setAttribute("compare_first_key", text(txn.compares().getFirst().range().key()));
-    }
-    return builder;
+    return tracer
+        .spanBuilder("txn")
+        .setAttribute("compare_first_key", first(txn.compares(), each -> text(each.range().key())))
+        .setAttribute("success_first_key", first(txn.success(), TracedSpan::key))
+        .setAttribute("success_first_type", first(txn.success(), TracedSpan::type))
+        .setAttribute(
+            "success_first_lease",
+            txn.success().stream()
+                .filter(PutRequest.class::isInstance)
+                .mapToLong(put -> ((PutRequest) put).lease())
+                .findFirst()
+                .orElse(-1))
+        .setAttribute("compare_len", txn.compares().size())
+        .setAttribute("success_len", txn.success().size())
+        .setAttribute("failure_len", txn.failure().size())
+        .setAttribute("read_only", isReadOnly(txn.success()) && isReadOnly(txn.failure()));
+  }
+
+  private static <T> String first(List<T> all, Function<T, String> text) {
+    return all.stream().map(text).filter(each -> !each.isEmpty()).findFirst().orElse("");
+  }
+
+  private static String key(Operation operation) {
+    return switch (operation) {
+      case RangeRequest range -> text(range.range().key());
+      case PutRequest put -> text(put.key());
+      case DeleteRequest delete -> text(delete.range().key());
+      case TxnRequest _, Operation.Missing _ -> "";
+    };
+  }
+
+  private static String type(Operation operation) {
+    return switch (operation) {
+      case RangeRequest _ -> "range";
+      case PutRequest _ -> "put";
+      case DeleteRequest _ -> "delete_range";
+      case TxnRequest _ -> "txn";
+      case Operation.Missing _ -> "";
+    };
   }
 
   private static boolean isReadOnly(List<Operation> operations) {
@@ -138,6 +208,7 @@ final class TracedSpan implements TracedRequest {
     if (present != null) {
       present.end();
     }
+    call.setAttribute("rpc.response.status_code", Status.fromCodeValue(code).getCode().name());
     call.setAttribute("rpc.grpc.status_code", code);
     if (FAULTS.contains(Status.fromCodeValue(code).getCode())) {
       call.setStatus(StatusCode.ERROR);

@@ -4,10 +4,12 @@ package io.cairn.endtoend.monitoring;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.ServerStreamTracer;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCalls;
 import java.io.ByteArrayInputStream;
@@ -44,12 +46,24 @@ final class TraceCollector implements AutoCloseable {
   private final List<Span> spans = new CopyOnWriteArrayList<>();
   private final Server server;
 
+  /** The headers of each call. */
+  final List<String> headers = new CopyOnWriteArrayList<>();
+
   /** The fields of a span that tests check. IDs are hexadecimal. */
-  record Span(String trace, String id, String parent, String name) {}
+  record Span(String trace, String id, String parent, String name, String encoded) {}
 
   TraceCollector() throws IOException {
     this.server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+            .addStreamTracerFactory(
+                new ServerStreamTracer.Factory() {
+                  @Override
+                  public ServerStreamTracer newServerStreamTracer(
+                      String method, Metadata received) {
+                    headers.add(received.toString());
+                    return new ServerStreamTracer() {};
+                  }
+                })
             .addService(
                 ServerServiceDefinition.builder(
                         "opentelemetry.proto.collector.trace.v1.TraceService")
@@ -74,6 +88,10 @@ final class TraceCollector implements AutoCloseable {
     return "127.0.0.1:" + server.getPort();
   }
 
+  List<Span> spans() {
+    return List.copyOf(spans);
+  }
+
   List<Span> spansOf(String trace) {
     return spans.stream().filter(span -> span.trace().equals(trace)).toList();
   }
@@ -84,7 +102,12 @@ final class TraceCollector implements AutoCloseable {
         for (UnknownFieldSet scope : messages(resource, 2)) {
           for (UnknownFieldSet span : messages(scope, 2)) {
             spans.add(
-                new Span(hex(span, 1), hex(span, 2), hex(span, 4), bytes(span, 5).toStringUtf8()));
+                new Span(
+                    hex(span, 1),
+                    hex(span, 2),
+                    hex(span, 4),
+                    bytes(span, 5).toStringUtf8(),
+                    bytes(resource, 1).concat(span.toByteString()).toStringUtf8()));
           }
         }
       }

@@ -5,7 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.cairn.apiprotos.etcdserverpb.KVGrpc;
+import io.cairn.apiprotos.etcdserverpb.LeaseGrantRequest;
+import io.cairn.apiprotos.etcdserverpb.LeaseGrpc;
+import io.cairn.apiprotos.etcdserverpb.LeaseKeepAliveRequest;
+import io.cairn.apiprotos.etcdserverpb.LeaseRevokeRequest;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
+import io.cairn.apiprotos.etcdserverpb.RangeRequest;
+import io.cairn.apiprotos.etcdserverpb.RequestOp;
+import io.cairn.apiprotos.etcdserverpb.TxnRequest;
+import io.cairn.apiprotos.etcdserverpb.WatchCreateRequest;
+import io.cairn.apiprotos.etcdserverpb.WatchGrpc;
+import io.cairn.apiprotos.etcdserverpb.WatchRequest;
 import io.cairn.distribution.EmbeddedServer;
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.monitoring.TraceCollector.Span;
@@ -18,6 +28,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +65,81 @@ final class TracesTest {
       assertThat(named(spans, "raft proposal").parent()).isEqualTo(work.id());
       assertThat(collector.spansOf(OTHER_TRACE)).isEmpty(); // Its client does not want it traced.
     }
+  }
+
+  /** OpenTelemetry reads system properties in the same way as variables. */
+  @Test
+  void tracesHaveEtcdsSpansAndObeyTheVariables() throws Exception {
+    Map<String, String> variables =
+        Map.of(
+            "otel.exporter.otlp.headers",
+            "token=Basic%20a+b==",
+            "otel.resource.attributes",
+            "region=east,service.name=overridden",
+            "otel.bsp.max.queue.size",
+            "secret");
+    variables.forEach(System::setProperty);
+    try (TraceCollector collector = new TraceCollector();
+        EmbeddedServer server =
+            EmbeddedServer.start(
+                "--data-dir=" + folder.resolve("data"),
+                "--backend=memory",
+                "--log-outputs=" + folder.resolve("log"),
+                "--enable-distributed-tracing",
+                "--distributed-tracing-sampling-rate=1000000",
+                "--distributed-tracing-address=" + collector.address())) {
+      ManagedChannel channel =
+          NettyChannelBuilder.forTarget(server.clientUrl().getAuthority()).usePlaintext().build();
+      try {
+        callEachKind(channel);
+
+        List<String> names =
+            List.of(
+                "lease_grant",
+                "lease_renew",
+                "lease_revoke",
+                "range_streaming",
+                "txn",
+                "watch",
+                "etcdserverpb.KV/Txn");
+        Eventually.holds(
+            "all spans",
+            Duration.ofSeconds(30),
+            () -> collector.spans().stream().map(Span::name).toList().containsAll(names));
+      } finally {
+        channel.shutdownNow();
+      }
+      List<Span> spans = collector.spans();
+      assertThat(named(spans, "txn").encoded())
+          .contains("the-key", "east")
+          .doesNotContain("overridden");
+      assertThat(named(spans, "watch").encoded()).contains("the-key");
+      assertThat(named(spans, "etcdserverpb.KV/Txn").encoded())
+          .contains("rpc.system.name", "rpc.response.status_code");
+      assertThat(collector.headers.getFirst()).contains("token=Basic a+b==");
+      assertThat(folder.resolve("log"))
+          .content()
+          .contains("OTEL_BSP_MAX_QUEUE_SIZE")
+          .doesNotContain("secret");
+    } finally {
+      variables.keySet().forEach(System::clearProperty);
+    }
+  }
+
+  private static void callEachKind(ManagedChannel channel) throws Exception {
+    ByteString key = ByteString.copyFromUtf8("the-key");
+    var leases = LeaseGrpc.newBlockingV2Stub(channel);
+    var _ = leases.leaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(600).build());
+    leases.leaseKeepAlive().write(LeaseKeepAliveRequest.newBuilder().setID(7).build());
+    var _ = leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(7).build());
+    var kv = KVGrpc.newBlockingStub(channel);
+    var put = RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(key));
+    var _ = kv.txn(TxnRequest.newBuilder().addSuccess(put).build());
+    var _ = kv.rangeStream(RangeRequest.newBuilder().setKey(key).build()).next();
+    var create = WatchCreateRequest.newBuilder().setKey(key);
+    WatchGrpc.newBlockingV2Stub(channel)
+        .watch()
+        .write(WatchRequest.newBuilder().setCreateRequest(create).build());
   }
 
   private static Span named(List<Span> spans, String name) {
