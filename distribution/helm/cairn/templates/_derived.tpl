@@ -18,9 +18,11 @@
 {{- end }}
 {{- end }}
 
-{{/* The container of the existing members. */}}
+{{/* The container of the existing members. Their pods may have outlasted the StatefulSet. */}}
 {{- define "cairn.existingContainer" -}}
-{{- lookup "apps/v1" "StatefulSet" .Release.Namespace (include "cairn.name" .) | dig "spec" "template" "spec" "containers" (list dict) | first | toYaml }}
+{{- $name := include "cairn.name" . }}
+{{- $pod := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "template" dict }}
+{{- or $pod (lookup "v1" "Pod" .Release.Namespace (print $name "-0")) | dig "spec" "containers" (list dict) | first | toYaml }}
 {{- end }}
 
 {{/* The mebibytes of memory of a mapping that has 'resources'; 0 if it names none. */}}
@@ -36,6 +38,8 @@
 {{- .Values.memoryBudget }}
 {{- else if or (not $memory) (include "cairn.extraOptions" . | fromYaml).ETCD_MEMORY_BUDGET }}
 {{- else if and (eq $memory (include "cairn.memory" $existing | int64)) (has (dict "name" "ETCD_MEMORY_BUDGET" "value" "768M") $existing.env) }}
+{{- "768M" }}
+{{- else if and (not $existing) (eq (printf "768M of %dMi" $memory) (get (include "cairn.remembered" . | fromYaml) "cairn.io/memory-budget")) }}
 {{- "768M" }}
 {{- else }}
 {{- div $memory 2 | max 256 }}M

@@ -4,6 +4,7 @@
   "helm.sh/resource-policy" "keep"
   "cairn.io/backend" .Values.backend
   "cairn.io/consensus" .Values.consensus
+  "cairn.io/memory-budget" (printf "%s of %sMi" (include "cairn.memoryBudget" . | default "default") (include "cairn.memory" .Values))
   "cairn.io/history-retention" (include "cairn.historyRetention" . | default "0") -}}
 # What a member with an empty volume needs. It is not part of the pods, so that a change restarts no member.
 apiVersion: v1
