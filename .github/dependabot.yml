@@ -6,6 +6,12 @@ updates:
     schedule: {interval: weekly}
     groups:
       patches: {update-types: [patch]}
+  - package-ecosystem: gomod
+    directory: /benchmarks/clusters
+    schedule: {interval: monthly}
+  - package-ecosystem: npm
+    directory: /benchmarks/clusters/agent
+    schedule: {interval: monthly}
   - package-ecosystem: github-actions
     directory: /
     schedule: {interval: monthly}

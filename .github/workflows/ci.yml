@@ -38,6 +38,7 @@ jobs:
               "soak tools repetitions floods",
               "soak tools planted watchers",
               "soak tools examples small outages",
+              "soak tools loads numbered",
               "soak arm64",
               "soak guest"
             ]'
@@ -121,6 +122,21 @@ jobs:
       - uses: google/osv-scanner-action/osv-scanner-action@v2.2.4
         with:
           scan-args: --lockfile=distribution/target/cairn/share/sbom.cdx.json
+      - name: Check the Java runtime and the native libraries, which only their CPE names identify
+        if: ${{ !cancelled() }}
+        uses: anchore/scan-action@v7
+        with:
+          sbom: distribution/target/cairn/share/sbom.cdx.json
+          output-format: table
+      - if: ${{ !cancelled() }}
+        run: docker build --pull -t cairn -f distribution/target/cairn/share/container/Containerfile distribution/target/cairn
+      - name: Check the base image, whose tag has no version for Dependabot to raise
+        if: ${{ !cancelled() }}
+        uses: anchore/scan-action@v7
+        with:
+          image: cairn:latest
+          only-fixed: true
+          output-format: table
 
   arm64:
     runs-on: ubuntu-24.04-arm

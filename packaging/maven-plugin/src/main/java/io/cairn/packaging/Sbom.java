@@ -146,7 +146,8 @@ final class Sbom {
     String release = runtime.version().replaceFirst("[-+].*", "");
     Component platform =
         generic("OpenJDK", release, "oracle:openjdk", "GPL-2.0-only WITH Classpath-exception-2.0");
-    platform.setType(Component.Type.PLATFORM);
+    // Grype skips components of the type "platform".
+    platform.setType(Component.Type.FRAMEWORK);
     platform.setBomRef(RUNTIME);
     platform.setPublisher(runtime.vendor());
     platform.setVersion(runtime.version());
