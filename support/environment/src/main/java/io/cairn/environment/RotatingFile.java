@@ -5,10 +5,13 @@ import io.cairn.spi.environment.ThreadSafe;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
@@ -99,6 +102,9 @@ public final class RotatingFile extends OutputStream {
     this.prefix = (dot < 0 ? name : name.substring(0, dot)) + "-";
     this.suffix = dot < 0 ? "" : name.substring(dot);
     this.bytes = Files.size(this.file);
+    if (rotates) {
+      background.execute(this::cleanUpBackups);
+    }
   }
 
   /**
@@ -129,7 +135,7 @@ public final class RotatingFile extends OutputStream {
   private void rotate() throws IOException {
     ZoneId zone = policy.localTime() ? ZoneId.systemDefault() : ZoneOffset.UTC;
     Path backup = file.resolveSibling(prefix + TIME.format(clock.instant().atZone(zone)) + suffix);
-    if (Files.exists(backup)) {
+    if (Files.exists(backup) || Files.exists(Path.of(backup + COMPRESSED))) {
       // A backup with this timestamp exists already, so postpone the rotation until the next line.
       return;
     }
@@ -155,20 +161,29 @@ public final class RotatingFile extends OutputStream {
    */
   private OutputStream renameToBackup(Path backup) throws IOException {
     if (Files.exists(file)) {
+      // A running cleanup may take the backup away at once.
+      PosixFileAttributes former = Files.readAttributes(file, PosixFileAttributes.class);
       var _ = Files.move(file, backup);
-      createLike(backup, file);
+      createLike(former, file);
     }
     return append(file);
   }
 
   /**
-   * Creates a file with the same permissions as {@code model}. This preserves any permissions that
-   * an operator has set.
+   * Creates a file with the permissions, group and owner of {@code former}, through which a log
+   * collector may read it.
    */
-  private static void createLike(Path model, Path created) throws IOException {
-    Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(model);
-    var _ = Files.createFile(created, PosixFilePermissions.asFileAttribute(permissions));
-    var _ = Files.setPosixFilePermissions(created, permissions); // Overrides the umask.
+  private static void createLike(PosixFileAttributes former, Path created) throws IOException {
+
+    var _ = Files.createFile(created, PosixFilePermissions.asFileAttribute(OWNER));
+    var view = Files.getFileAttributeView(created, PosixFileAttributeView.class);
+    view.setPermissions(former.permissions());
+    try {
+      view.setGroup(former.group());
+      view.setOwner(former.owner());
+    } catch (FileSystemException e) {
+      // Only root may give a file away. The log must be rotated nevertheless.
+    }
   }
 
   @Override
@@ -254,7 +269,7 @@ public final class RotatingFile extends OutputStream {
   private static void compress(Path backup) throws IOException {
     Path unfinished = backup.resolveSibling(backup.getFileName() + UNFINISHED);
     Files.deleteIfExists(unfinished);
-    createLike(backup, unfinished);
+    createLike(Files.readAttributes(backup, PosixFileAttributes.class), unfinished);
     try {
       try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(unfinished))) {
         var _ = Files.copy(backup, out);

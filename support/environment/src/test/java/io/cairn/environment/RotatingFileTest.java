@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
@@ -75,6 +76,35 @@ final class RotatingFileTest {
     assertThat(folder.resolve(FIRST)).hasContent("one\n");
     assertThat(folder.resolve(SECOND)).hasContent("two\nthree\n");
     assertThat(folder.resolve("cairn.log")).hasContent("four\n");
+  }
+
+  @Test
+  void startRemovesExpiredBackups() throws Exception {
+    Files.writeString(folder.resolve(FIRST), "expired");
+    Files.writeString(folder.resolve(SECOND), "kept");
+    now = now.plus(Duration.ofHours(25));
+
+    open(new Policy(8, 1, 0, false, false)).close();
+
+    assertThat(files()).containsExactly(SECOND, "cairn.log");
+  }
+
+  @Test
+  void rotationKeepsOwnerAndGroup() throws Exception {
+    Path log = Files.writeString(folder.resolve("cairn.log"), "one");
+    if (Files.getAttribute(log, "unix:uid").equals(0)) { // Only root can give a file away.
+      Files.setAttribute(log, "unix:uid", 3);
+      Files.setAttribute(log, "unix:gid", 4);
+    }
+    Map<String, Object> owners = Files.readAttributes(log, "unix:uid,gid");
+
+    try (RotatingFile file = open(new Policy(1, 0, 0, false, true))) {
+      write(file, "two");
+    }
+
+    for (Path file : List.of(log, folder.resolve(FIRST + ".gz"))) {
+      assertThat(Files.readAttributes(file, "unix:uid,gid")).isEqualTo(owners);
+    }
   }
 
   @Test
