@@ -7,6 +7,7 @@ import io.cairn.distribution.config.ConfigException;
 import io.cairn.distribution.config.Configuration;
 import io.cairn.distribution.config.Help;
 import io.cairn.distribution.config.ServerConfig;
+import io.cairn.distribution.container.Container;
 import io.cairn.distribution.plugins.PluginException;
 import io.cairn.distribution.plugins.Plugins;
 import io.cairn.distribution.process.HeapTrimmer;
@@ -21,6 +22,7 @@ import io.cairn.environment.FileFailure;
 import io.cairn.environment.JsonEventLog;
 import io.cairn.environment.Release;
 import io.cairn.environment.RotatingFile;
+import io.cairn.member.StartRefusal;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.EventLog.Level;
 import java.io.FileDescriptor;
@@ -29,9 +31,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -81,6 +85,7 @@ public final class Main {
     EventLog log = new JsonEventLog(List.of(stderr()), Level.INFO, JsonEventLog.Form.JSON);
     Configuration configuration;
     ServerConfig config;
+    Optional<Container> container;
     try {
       if (arguments.contains("-h") || arguments.contains("-help") || arguments.contains("--help")) {
         write(
@@ -93,8 +98,15 @@ public final class Main {
         write(FileDescriptor.out, Help.version(configuration.plugins()));
         return 0;
       }
+      container = Container.find(System.getenv());
+      if (container.isPresent()) {
+        configuration = container.get().withDefaults(configuration, ToolParts::of);
+      }
       config = configuration.resolve();
       log = open(config.get(LogOptions.LOG));
+      if (container.isPresent()) {
+        container.get().checkVolumes(configuration, log);
+      }
     } catch (ConfigException e) {
       if (e.exitCode() == 2) {
         write(FileDescriptor.err, e.getMessage() + "\n" + Help.USAGE);
@@ -113,6 +125,9 @@ public final class Main {
       }
       log.log(Level.FATAL, "failed to start", field("error", String.valueOf(e.getMessage())));
       return 1;
+    } catch (StartRefusal e) {
+      log.log(Level.FATAL, "failed to start", field("error", String.valueOf(e.getMessage())));
+      return 1;
     } catch (IOException e) {
       log.error("cannot open the log", field("error", FileFailure.describe(e)));
       return 1;
@@ -124,7 +139,7 @@ public final class Main {
         "Running: ",
         field("args", configuration.withoutSecrets(arguments)),
         field("release", Release.current().name()));
-    return serve(config, log, assembler.assembly());
+    return serve(config, log, assembler.assembly(), container);
   }
 
   /** Logs the options that are ignored or adjusted. */
@@ -137,7 +152,8 @@ public final class Main {
     }
   }
 
-  private static int serve(ServerConfig config, EventLog log, Assembly assembly) {
+  private static int serve(
+      ServerConfig config, EventLog log, Assembly assembly, Optional<Container> container) {
     LibraryLog.install(log);
     try {
       StopSignal signal = StopSignal.install(log);
@@ -146,6 +162,8 @@ public final class Main {
           () -> {
             Server next = assembly.server(config, log);
             next.allowRestart(signal.received());
+            container.ifPresent(
+                image -> next.whenOpened(() -> image.recordAddress(config.values(), log)));
             if (acceptsTls) {
               signal.onHangup(next::refreshCertificates);
             }
@@ -191,7 +209,7 @@ public final class Main {
             case LogOptions.JOURNAL -> new JournalOutput(JournalOutput.SOCKET, stderr());
             default ->
                 config.rotation().isPresent()
-                    ? RotatingFile.open(Path.of(output), config.rotation().get())
+                    ? openRotating(Path.of(output), config.rotation().get())
                     : new FileOutputStream(output, true);
           });
     }
@@ -199,6 +217,13 @@ public final class Main {
         outputs,
         config.level(),
         config.json() ? JsonEventLog.Form.JSON : JsonEventLog.Form.CONSOLE);
+  }
+
+  /** As in etcd, only a log that is rotated gets its directory created. */
+  private static OutputStream openRotating(Path file, RotatingFile.Policy policy)
+      throws IOException {
+    Files.createDirectories(file.toAbsolutePath().resolveSibling(""));
+    return RotatingFile.open(file, policy);
   }
 
   private static OutputStream stderr() {

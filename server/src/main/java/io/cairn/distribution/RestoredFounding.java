@@ -101,6 +101,15 @@ final class RestoredFounding implements ClusterFounding {
   }
 
   @Override
+  public void checkPlace(String option, Path directory, EventLog log) throws ToolException {
+    try {
+      parts.findContainer().ifPresent(image -> image.checkRestore(option, directory, log));
+    } catch (StartRefusal e) {
+      throw new ToolException(e.getMessage(), e);
+    }
+  }
+
+  @Override
   public void placeLog(Path dataDir, Disk disk, Path directory) throws ToolException {
     try {
       new FileVolume(dataDir, disk, Optional.of(directory)).prepareLog();

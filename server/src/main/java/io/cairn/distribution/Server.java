@@ -69,6 +69,7 @@ public final class Server {
   private final CompletableFuture<Void> departed = new CompletableFuture<>();
 
   private Optional<MemberRun> member = Optional.empty();
+  private Runnable whenOpened = () -> {};
   private @Nullable StoreService store;
   private List<InetSocketAddress> bound = List.of();
 
@@ -160,6 +161,11 @@ public final class Server {
   /** Lets the process restart itself for a repair, until {@code stopRequested} completes. */
   void allowRestart(CompletableFuture<?> stopRequested) {
     exit.restartWhile(() -> !stopRequested.isDone());
+  }
+
+  /** Runs {@code action} when the data directory is open, before clients are served. */
+  void whenOpened(Runnable action) {
+    whenOpened = action;
   }
 
   /** Replaces the termination of the process after a fatal error. Call this before the start. */
@@ -258,6 +264,7 @@ public final class Server {
 
   private void connected(Kernel kernel) {
     opened = kernel;
+    whenOpened.run();
     store =
         parts
             .requestPlugins()

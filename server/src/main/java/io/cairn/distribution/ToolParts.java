@@ -7,6 +7,7 @@ import io.cairn.cli.command.ToolException;
 import io.cairn.distribution.config.ArchiveSettings;
 import io.cairn.distribution.config.ConfigException;
 import io.cairn.distribution.config.Configuration;
+import io.cairn.distribution.container.Container;
 import io.cairn.distribution.plugins.BackendStack;
 import io.cairn.distribution.plugins.Choice;
 import io.cairn.distribution.plugins.Installed;
@@ -90,6 +91,10 @@ final class ToolParts implements BackendSource {
     } catch (PluginException | ConfigException e) {
       throw new ToolException(e.getMessage(), e);
     }
+  }
+
+  Optional<Container> findContainer() {
+    return Container.find(environment);
   }
 
   private static Stream<Option> inheritedOptions(Plugins installed) {

@@ -44,6 +44,15 @@ public interface ClusterFounding {
   Founders decide(Origin origin) throws ToolException;
 
   /**
+   * Checks the place of a directory that a restore is about to create. By default, any place will
+   * do.
+   *
+   * @param option {@code data-dir} or {@code wal-dir}
+   * @throws ToolException if the restored data would be lost there
+   */
+  default void checkPlace(String option, Path directory, EventLog log) throws ToolException {}
+
+  /**
    * Places the log of a new member in {@code directory}, as the server's option {@code --wal-dir}
    * does. Called before {@link #beginLog}.
    *

@@ -121,8 +121,10 @@ public final class RestoredMember {
     this.walDir = target.walDir();
     this.disk = new FileDisk(dataDir.toAbsolutePath());
     refuseContent("data-dir", dataDir);
+    founding.checkPlace("data-dir", dataDir, log);
     if (walDir.isPresent()) {
       refuseContent("wal-dir", walDir.get());
+      founding.checkPlace("wal-dir", walDir.get(), log);
     }
   }
 

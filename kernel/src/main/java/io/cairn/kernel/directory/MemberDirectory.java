@@ -32,6 +32,8 @@ import java.util.zip.CRC32C;
  *   {@link DamageMarks}</td></tr>
  *   <tr><td>{@code INDEX}</td><td>an image of the key index, which is only a cache; see
  *   {@link ImageLocation}</td></tr>
+ *   <tr><td>{@code LISTEN}</td><td>in the container image: whether the member has listened for
+ *   clients on all addresses</td></tr>
  *   <tr><td>{@code wal}</td><td>the consensus log</td></tr>
  *   <tr><td>{@code RESTORING}</td><td>without {@code FORMAT}: a restore was interrupted; see
  *   {@link NewDirectory}</td></tr>

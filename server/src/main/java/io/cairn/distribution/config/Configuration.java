@@ -175,6 +175,13 @@ public final class Configuration implements Settings {
     return new Configuration(new OptionTable(others), given, new ArrayList<>(), fromFile);
   }
 
+  /** Returns a copy in which an option has {@code value}, unless the operator has set it. */
+  public Configuration withDefault(String name, String value) {
+    Map<String, String> values = new LinkedHashMap<>(given);
+    values.putIfAbsent(name, value);
+    return new Configuration(table, values, notices, fromFile);
+  }
+
   /**
    * Returns the values for a plugin. If a foreign plugin and Cairn have an option of the same name,
    * the plugin gets the operator's value, and Cairn gets its default.

@@ -33,6 +33,7 @@ final class ContainerIT {
     takesThePlaceOfBitnamis(image);
     refusesARestoreWithoutAPlaceForItsReceipt(image);
     passesUsualHealthChecks(image);
+    refusesAStoreThatMissesItsVolume(image);
     List<ServerProcess> servers = new ArrayList<>();
 
     try {
@@ -124,6 +125,7 @@ final class ContainerIT {
       server.awaitReady();
 
       assertThat(volume.resolve("data/member/FORMAT")).exists();
+      assertThat(volume.resolve("data/member/LISTEN")).exists();
       assertThat(new Etcdctl(url).run("", "get", "a").output()).contains("user name is empty");
       assertThat(run(health)).isEqualTo(new ServerProcess.Ended(0, List.of(url + " is healthy")));
       health.add("--write-out=json");
@@ -132,6 +134,20 @@ final class ContainerIT {
     }
     health.add("--dial-timeout=1s");
     assertThat(run(health).exitCode()).isOne();
+  }
+
+  private void refusesAStoreThatMissesItsVolume(ContainerImage image) throws Exception {
+    Path volume = image.newVolume(folder.resolve("missed"));
+    for (String command :
+        List.of(
+            "etcd --data-dir=data",
+            "etcdutl snapshot restore a.db --data-dir=data",
+            "cairnutl snapshot restore a.db --data-dir=/data/a --wal-dir=data")) {
+      var ended = run(image.service(volume, "/data", List.of(), command.split(" ", -1)));
+
+      assertThat(ended.exitCode()).isOne();
+      assertThat(ended.lines()).anyMatch(line -> line.matches(".*-dir 'data' .*vanish.*"));
+    }
   }
 
   /** The file is not a backup, so an attempt to restore it would fail with another message. */
