@@ -7,6 +7,7 @@ import io.cairn.distribution.config.ClusterOptions;
 import io.cairn.distribution.config.ServerConfig;
 import io.cairn.distribution.metrics.ServerMetrics;
 import io.cairn.distribution.plugins.PluginException;
+import io.cairn.distribution.tracing.OpenTelemetryTracer;
 import io.cairn.environment.FileFailure;
 import io.cairn.environment.ProcessLimits;
 import io.cairn.environment.ThreadLanes;
@@ -221,6 +222,9 @@ public final class Server {
     started.add("data directory", volume::unlock);
     if (parts.get(RequestTracer.class) instanceof AutoCloseable tracer) {
       started.addOutward("traces", tracer::close);
+      if (tracer instanceof OpenTelemetryTracer own) {
+        own.warnings().forEach(log::warn);
+      }
     }
     started.add("lanes and engine", this::closeLanesAndKernel);
     MemberRun run = assembly.assemble(volume, stopRequested, this::connected);

@@ -50,9 +50,9 @@ interface ServerModule {
   /** Traces requests if tracing is enabled. */
   @Provides
   @Singleton
-  static RequestTracer tracer(ServerConfig config, EventLog log) {
+  static RequestTracer tracer(ServerConfig config) {
     return config.get(TracingOptions.TRACING).isPresent()
-        ? new OpenTelemetryTracer(config.get(TracingOptions.TRACING).get(), log)
+        ? new OpenTelemetryTracer(config.get(TracingOptions.TRACING).get())
         : RequestTracer.OFF;
   }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.tracing;
 
-import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.tracing.RequestTracer;
 import io.cairn.spi.tracing.TracedRequest;
@@ -24,6 +23,7 @@ import io.opentelemetry.sdk.resources.Resource;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
 import io.opentelemetry.sdk.trace.samplers.Sampler;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -77,14 +77,16 @@ public final class OpenTelemetryTracer implements RequestTracer, AutoCloseable {
 
   private final SdkTracerProvider provider;
   private final Tracer tracer;
+  private final List<String> warnings = new ArrayList<>();
 
   /**
    * Creates a tracer for the collector that {@code tracing} names. The tracer connects only when it
    * has something to send.
    */
-  public OpenTelemetryTracer(TracingOptions tracing, EventLog log) {
+  public OpenTelemetryTracer(TracingOptions tracing) {
     var variables =
-        new TracingVariables(DefaultConfigProperties.create(Map.of(), new Connections()), log);
+        new TracingVariables(
+            DefaultConfigProperties.create(Map.of(), new Connections()), warnings::add);
     SpanExporter exporter =
         variables
             .exporter()
@@ -108,6 +110,11 @@ public final class OpenTelemetryTracer implements RequestTracer, AutoCloseable {
             .addSpanProcessor(variables.batches(exporter))
             .build();
     this.tracer = provider.get("io.cairn");
+  }
+
+  /** Describes the variables of OpenTelemetry that are ignored. */
+  public List<String> warnings() {
+    return List.copyOf(warnings);
   }
 
   @Override

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.tracing;
 
-import static io.cairn.spi.environment.EventLog.field;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.cairn.spi.environment.EventLog;
 import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.common.AttributesBuilder;
 import io.opentelemetry.exporter.otlp.trace.OtlpGrpcSpanExporter;
@@ -29,12 +27,12 @@ import org.jspecify.annotations.Nullable;
  * Applies the {@code OTEL_*} variables. As in etcd, they cannot override the server's options, and
  * an invalid one does not prevent the start. The SDK's autoconfiguration would do both.
  */
-record TracingVariables(ConfigProperties values, EventLog log) {
+record TracingVariables(ConfigProperties values, Consumer<String> warnings) {
   OtlpGrpcSpanExporterBuilder exporter() {
     var builder = OtlpGrpcSpanExporter.builder();
     apply(ofExporter("timeout"), values::getDuration, builder::setTimeout);
     if (isSet(ofExporter("certificate")) || isSet(ofExporter("client.certificate"))) {
-      log.warn(
+      warnings.accept(
           "traces are sent without TLS, so OpenTelemetry's certificates and headers are ignored;"
               + " send them through a local collector");
     } else {
@@ -96,9 +94,9 @@ record TracingVariables(ConfigProperties values, EventLog log) {
       Optional.ofNullable(parser.apply(name)).ifPresent(setter);
     } catch (ConfigurationException | IllegalArgumentException e) {
       // The exception's message may hold a token.
-      log.warn(
-          "ignoring an invalid variable of OpenTelemetry; correct or remove it",
-          field("environment-variable", name.toUpperCase(Locale.ROOT).replace('.', '_')));
+      warnings.accept(
+          "ignoring the invalid variable %s; correct or remove it"
+              .formatted(name.toUpperCase(Locale.ROOT).replace('.', '_')));
     }
   }
 }
