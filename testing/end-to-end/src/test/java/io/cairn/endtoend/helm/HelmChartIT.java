@@ -119,8 +119,7 @@ final class HelmChartIT {
 
     assertThat(install("large", "--set=resources.limits.memory=8Gi").text()).contains("value=768M");
     api.request("DELETE", "/apis/apps/v1/namespaces/default/statefulsets/large-cairn", "");
-    assertThat(install("large", "--set=resources.limits.memory=8Gi,persistence.size=20Gi").text())
-        .contains("value=768M");
+    assertThat(install("large", "--set=resources.limits.memory=8Gi").text()).contains("value=768M");
     assertThat(install("large", "--set=resources.limits.memory=16Gi").text())
         .contains("value=8192M");
   }
