@@ -27,6 +27,10 @@
       <artifactId>cairn-spi</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.pcollections</groupId>
+      <artifactId>pcollections</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.cairn</groupId>
       <artifactId>cairn-auth-rbac</artifactId>
       <scope>test</scope>

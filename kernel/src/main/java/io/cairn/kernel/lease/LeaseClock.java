@@ -359,8 +359,25 @@ final class LeaseClock implements LeaseRegistry.Listener {
   }
 
   /**
+   * Returns the IDs of exactly these leases, earliest deadline first. Those without a deadline come
+   * first, in the given order.
+   */
+  List<Long> sortByDeadline(List<Lease> leases) {
+    // A renewal must not move a deadline during the sort.
+    record Dated(long id, long atMillis) {}
+    return leases.stream()
+        .map(lease -> {
+          Deadline deadline = deadlines.get(lease.id());
+          return new Dated(lease.id(), deadline == null ? Long.MIN_VALUE : deadline.atMillis);
+        })
+        .sorted(Comparator.comparingLong(Dated::atMillis))
+        .map(Dated::id)
+        .toList();
+  }
+
+  /**
    * Returns the IDs of all leases, earliest deadline first, or null if this member is not tracking
-   * deadlines.
+   * deadlines. A lease that is granted or revoked meanwhile may be missing.
    */
   @Nullable List<Long> idsByDeadline() {
     // Without the lock, so that renewals and the apply lane do not wait for the copy.

@@ -284,10 +284,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
         return StoreFutures.refused(refusal);
       }
     }
-    List<Long> byDeadline = clock.idsByDeadline();
-    return CompletableFuture.completedFuture(
-        new Leases(
-            header(), byDeadline != null ? byDeadline : leases.stream().map(Lease::id).toList()));
+    return CompletableFuture.completedFuture(new Leases(header(), clock.sortByDeadline(leases)));
   }
 
   /** Reads linearizably whether a key in {@code range} is attached to a lease. */

@@ -11,10 +11,9 @@ import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
 
 /**
  * The replicated registry of lease IDs and TTLs, stored in {@link Tables#LEASES}. The registry does
@@ -73,8 +72,9 @@ public final class LeaseRegistry {
   }
 
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
-  // The apply lane replaces the map when it installs a snapshot.
-  private volatile Map<Long, Entry> leases = new ConcurrentSkipListMap<>();
+  // The map is immutable, so a reader sees the leases of one moment. The apply lane replaces it,
+  // and copies only the path to the changed lease.
+  private volatile TreePMap<Long, Entry> leases = TreePMap.empty();
 
   /** Adds a listener. Call it before the first entry is applied. */
   public void listen(Listener listener) {
@@ -88,7 +88,7 @@ public final class LeaseRegistry {
         Lease lease =
             StoredRows.decode(
                 Tables.LEASES, () -> LeaseRecord.decode(cursor.key(), cursor.value()));
-        leases.put(lease.id(), new Entry(lease));
+        leases = leases.plus(lease.id(), new Entry(lease));
       }
     }
   }
@@ -135,10 +135,7 @@ public final class LeaseRegistry {
     }
   }
 
-  /**
-   * Returns all leases in ascending order of ID. A lease that is granted or revoked meanwhile may
-   * or may not be listed.
-   */
+  /** Returns the leases that existed at one moment, in ascending order of ID. */
   public List<Lease> listLeases() {
     return leases.values().stream().map(entry -> entry.lease).toList();
   }
@@ -156,9 +153,10 @@ public final class LeaseRegistry {
       throw new StoreException(new Reason.LeaseTtlTooLarge());
     }
     Lease lease = new Lease(id, ttlSeconds, 0, index);
-    if (leases.putIfAbsent(id, new Entry(lease)) != null) {
+    if (exists(id)) {
       throw new StoreException(new Reason.LeaseExists());
     }
+    leases = leases.plus(id, new Entry(lease));
     mutations.add(LeaseRecord.put(lease));
     for (Listener listener : listeners) {
       listener.granted(lease);
@@ -172,9 +170,10 @@ public final class LeaseRegistry {
    * @throws StoreException if the lease does not exist
    */
   public void revoke(long id, List<Mutation> mutations) {
-    if (leases.remove(id) == null) {
+    if (!exists(id)) {
       throw new StoreException(new Reason.LeaseNotFound());
     }
+    leases = leases.minus(id);
     mutations.add(LeaseRecord.delete(id));
     for (Listener listener : listeners) {
       listener.revoked(id);

@@ -25,9 +25,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests lease requests and lease expiry in virtual time. */
 final class LeaseFacadeTest {
@@ -264,6 +268,36 @@ final class LeaseFacadeTest {
     world.follow(3, 9);
     assertThat(world.done(world.leases.list(Caller.LOCAL)).ids())
         .containsExactlyInAnyOrder(1L, 2L, 3L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void listHasALeaseOfAClientThatGrantsBeforeItRevokes(boolean leads) {
+    if (!leads) {
+      world.follow(3, 9);
+    }
+    long last = 2000;
+    LongStream.rangeClosed(2, last)
+        .forEach(id -> world.registry.grant(id, 60, 1, new ArrayList<>()));
+    var isOver = new AtomicBoolean();
+    CompletableFuture<Void> rotation =
+        CompletableFuture.runAsync(
+            () -> {
+              for (long held = last; !isOver.get(); held = last + 1 - held) {
+                world.registry.grant(last + 1 - held, 60, 1, new ArrayList<>());
+                world.registry.revoke(held, new ArrayList<>());
+              }
+            },
+            Thread.ofPlatform()::start);
+
+    try {
+      for (int i = 0; i < 300; i++) {
+        assertThat(world.done(world.leases.list(Caller.LOCAL)).ids()).containsAnyOf(1L, last);
+      }
+    } finally {
+      isOver.set(true);
+      rotation.join();
+    }
   }
 
   @Test
