@@ -98,7 +98,8 @@ final class Role {
 
   /**
    * Returns this role with {@code permission} added. The new permission replaces the first existing
-   * permission for the same range.
+   * permission for the same range. Further ones stay, because every release must compute the same
+   * row.
    */
   Role with(Permission permission) {
     int at = positionOf(permission.range());

@@ -3,6 +3,7 @@ package io.cairn.kernel.access;
 
 import io.cairn.kernel.cluster.FeatureGate;
 import io.cairn.kernel.command.Command;
+import io.cairn.kernel.command.Feature;
 import io.cairn.kernel.command.FeatureLevel;
 import io.cairn.kernel.request.Permissions;
 import io.cairn.kernel.request.ServiceContext;
@@ -27,6 +28,7 @@ import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.ResponseHeader;
 import io.cairn.spi.store.StoreException;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -315,6 +317,7 @@ public final class AuthFacade implements AuthService {
   private CompletableFuture<AuthResult> propose(
       Caller caller, AuthRequest request, Identity identity) {
     Reason denial = rejection(identity, users());
+    Command<AuthResult> command = denial == null ? commandFor(request) : new Command.Auth(request);
     Runnable release;
     try {
       release = access.admit(request);
@@ -324,9 +327,7 @@ public final class AuthFacade implements AuthService {
     CompletableFuture<AuthResult> applied = new CompletableFuture<>();
     StoreFutures.run(
         applied,
-        () ->
-            StoreFutures.relay(
-                context.proposer().propose(new Command.Auth(request), identity, caller), applied));
+        () -> StoreFutures.relay(context.proposer().propose(command, identity, caller), applied));
     if (denial != null) {
       // The caller lacks permission, so the command will be denied. Release its memory reservation
       // early, so that it cannot crowd out commands from administrators.
@@ -338,6 +339,22 @@ public final class AuthFacade implements AuthService {
           log.changed(request);
           return CompletableFuture.completedFuture(result);
         });
+  }
+
+  /** Only a restore gives a role the same range twice, so even a stale view shows that. */
+  private Command<AuthResult> commandFor(AuthRequest request) {
+    if (request instanceof AuthRequest.RoleGrantPermission grant
+        && features.uses(Feature.REPLACE_PERMISSIONS)) {
+      Permission granted = grant.permission();
+      RoleRecord role = users().findRole(grant.role());
+      if (granted != null && role != null) {
+        List<KeyRange> held = role.permissions().stream().map(Permission::range).toList();
+        if (Collections.frequency(held, granted.range()) > 1) {
+          return new Command.ReplacePermissions(grant.role(), granted);
+        }
+      }
+    }
+    return new Command.Auth(request);
   }
 
   // Logins.

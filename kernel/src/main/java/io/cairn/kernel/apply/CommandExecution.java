@@ -148,6 +148,13 @@ final class CommandExecution {
       }
       case Command.PluginLogin(var login) ->
           execute(new Auth(login.request()), identity, entry, mutations);
+      case Command.ReplacePermissions replace -> {
+        // Only the first grant can be refused, so the command is atomic.
+        var _ = execute(new Auth(replace.grant()), identity, entry, mutations);
+        var _ = registries.access().apply(entry.index(), replace.revocation(), mutations);
+        AuthResult result = registries.access().apply(entry.index(), replace.grant(), mutations);
+        yield result.withHeader(header(keys.revision()));
+      }
       case Command.InitialUsers users -> {
         mutations.addAll(InitialUsersExecution.run(users, registries.access(), entry.index()));
         yield new HeaderResult(header(keys.revision()));

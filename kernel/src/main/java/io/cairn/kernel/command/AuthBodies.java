@@ -218,6 +218,15 @@ final class AuthBodies {
     return requests;
   }
 
+  static Command.ReplacePermissions readReplacement(WireCursor in) {
+    var grant = (AuthRequest.RoleGrantPermission) read(ROLE_GRANT_PERMISSION, in);
+    Permission permission = grant.permission();
+    if (permission == null) {
+      throw in.malformed("a replacement without a permission");
+    }
+    return new Command.ReplacePermissions(grant.role(), permission);
+  }
+
   static AccountLogin readLogin(WireCursor in) {
     String fingerprint = "";
     String user = "";

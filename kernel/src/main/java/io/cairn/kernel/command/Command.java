@@ -180,6 +180,26 @@ public sealed interface Command<R> {
     }
   }
 
+  /**
+   * Grants a permission in place of all that the role has for its range. A role from etcd may have
+   * several. {@link Auth} replaces only the first, and must do the same in every release.
+   */
+  record ReplacePermissions(String role, AuthRequest.Permission permission)
+      implements Command<AuthResult> {
+    @Override
+    public Feature feature() {
+      return Feature.REPLACE_PERMISSIONS;
+    }
+
+    public AuthRequest grant() {
+      return new AuthRequest.RoleGrantPermission(role, permission);
+    }
+
+    public AuthRequest revocation() {
+      return new AuthRequest.RoleRevokePermission(role, permission.range());
+    }
+  }
+
   /** Records the version that the cluster has agreed on. */
   record ClusterVersion(String version) implements Command<HeaderResult> {}
 

@@ -20,6 +20,7 @@ import io.cairn.kernel.command.Command.MemberAttributes;
 import io.cairn.kernel.command.Command.PluginLogin;
 import io.cairn.kernel.command.Command.Put;
 import io.cairn.kernel.command.Command.RaiseLevel;
+import io.cairn.kernel.command.Command.ReplacePermissions;
 import io.cairn.kernel.command.Command.Txn;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Bytes;
@@ -49,6 +50,7 @@ final class CommandBodies {
   private static final int CONDITIONAL_CHECKPOINT = 3002;
   private static final int PLUGIN_LOGIN = 3003;
   private static final int INITIAL_USERS = 3004;
+  private static final int REPLACE_PERMISSIONS = 3005;
 
   private CommandBodies() {}
 
@@ -66,6 +68,7 @@ final class CommandBodies {
       case ArchiveTimeline _ -> ARCHIVE_TIMELINE;
       case PluginLogin _ -> PLUGIN_LOGIN;
       case InitialUsers _ -> INITIAL_USERS;
+      case ReplacePermissions _ -> REPLACE_PERMISSIONS;
       case AlarmCommand _ -> ALARM;
       case MemberAttributes _ -> MEMBER_ATTRIBUTES;
       case ClusterVersion _ -> CLUSTER_VERSION;
@@ -111,6 +114,7 @@ final class CommandBodies {
       case ArchiveTimeline(long id) -> numberSize(1, id);
       case PluginLogin(var login) -> AuthBodies.size(login);
       case InitialUsers(var changes) -> AuthBodies.size(changes);
+      case ReplacePermissions replace -> AuthBodies.size(replace.grant());
       case RaiseLevel(int level) -> numberSize(1, level);
       case Auth(var request) -> AuthBodies.size(request);
     };
@@ -174,6 +178,7 @@ final class CommandBodies {
       case ArchiveTimeline(long id) -> out.number(1, id);
       case PluginLogin(var login) -> AuthBodies.write(out, login);
       case InitialUsers(var changes) -> AuthBodies.write(out, changes);
+      case ReplacePermissions replace -> AuthBodies.write(out, replace.grant());
       case RaiseLevel(int level) -> out.number(1, level);
       case Auth(var request) -> AuthBodies.write(out, request);
       case ClusterVersion version -> out.text(1, version.version());
@@ -210,6 +215,7 @@ final class CommandBodies {
       case ARCHIVE_TIMELINE -> new ArchiveTimeline(numbers(in, 1)[1]);
       case PLUGIN_LOGIN -> new PluginLogin(AuthBodies.readLogin(in));
       case INITIAL_USERS -> new InitialUsers(AuthBodies.readAll(in));
+      case REPLACE_PERMISSIONS -> AuthBodies.readReplacement(in);
       case ALARM -> {
         long[] numbers = numbers(in, 3);
         yield new AlarmCommand(action(numbers[1]), new Alarm(numbers[2], kind(numbers[3])));

@@ -24,7 +24,10 @@ public enum Feature {
   INITIAL_USERS("initial-users"),
 
   /** {@link Command.PluginLogin}. */
-  PLUGIN_LOGIN("plugin-login");
+  PLUGIN_LOGIN("plugin-login"),
+
+  /** {@link Command.ReplacePermissions}. */
+  REPLACE_PERMISSIONS("replace-permissions");
 
   private final String label;
 

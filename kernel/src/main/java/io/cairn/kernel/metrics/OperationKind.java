@@ -58,6 +58,7 @@ public enum OperationKind {
       case Command.ArchiveTimeline _ -> ARCHIVE_TIMELINE;
       case Command.PluginLogin _ -> AUTHENTICATE;
       case Command.InitialUsers _ -> of(new AuthRequest.Enable());
+      case Command.ReplacePermissions replace -> of(replace.grant());
       case Command.AlarmCommand _ -> ALARM;
       case Command.MemberAttributes _ -> MEMBER_ATTRIBUTES;
       case Command.ClusterVersion _ -> CLUSTER_VERSION;

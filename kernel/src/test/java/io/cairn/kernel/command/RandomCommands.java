@@ -41,7 +41,7 @@ final class RandomCommands {
   }
 
   Command<?> next() {
-    return switch (random.nextInt(17)) {
+    return switch (random.nextInt(18)) {
       case 0 -> new Put(put());
       case 1 -> new DeleteRange(delete());
       case 2 -> new Txn(txn(0));
@@ -70,6 +70,11 @@ final class RandomCommands {
       case 10 -> new RaiseLevel(random.nextInt(1 << 20));
       case 11 -> new Auth(auth());
       case 16 -> new Command.InitialUsers(list(5, this::auth));
+      case 17 ->
+          new Command.ReplacePermissions(
+              text(),
+              new AuthRequest.Permission(
+                  AuthRequest.Permission.Kind.READ, KeyRange.single(Bytes.utf8(text()))));
       default -> new DowngradeInfo(text());
     };
   }

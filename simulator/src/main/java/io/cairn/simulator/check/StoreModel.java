@@ -184,6 +184,7 @@ public final class StoreModel {
           Command.ArchiveTimeline _,
           Command.PluginLogin _,
           Command.InitialUsers _,
+          Command.ReplacePermissions _,
           Command.RaiseLevel _ ->
           null;
     };
@@ -288,6 +289,8 @@ public final class StoreModel {
         changes.forEach(change -> execute(new Command.Auth(change), index, term));
         yield new HeaderResult(header(revision));
       }
+      case Command.ReplacePermissions _ ->
+          throw new IllegalStateException("no simulated role comes from etcd");
       case Command.PluginLogin(var login) ->
           execute(new Command.Auth(login.request()), index, term);
       case Command.Auth(AuthRequest request) -> {

@@ -220,6 +220,7 @@ public final class HistoryText {
           Command.ArchiveTimeline _,
           Command.PluginLogin _,
           Command.InitialUsers _,
+          Command.ReplacePermissions _,
           Command.RaiseLevel _ ->
           "nothing";
       case Command.Auth(AuthRequest change) -> "auth " + AuthText.format(change);
