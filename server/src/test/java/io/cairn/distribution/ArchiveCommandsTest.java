@@ -182,7 +182,7 @@ final class ArchiveCommandsTest {
 
       assertThat(list.out()).contains("--deleted 4\n").doesNotContain("unknown");
       assertThat(List.of(list, state, written))
-          .allMatch(run -> run.err().contains("another cluster"));
+          .allMatch(run -> run.out().contains("another cluster"));
       assertThat(other.client().list(Keys.prefix("/app/")).toMap())
           .isEqualTo(Map.of("/app/a", "one"));
     }
@@ -210,7 +210,7 @@ final class ArchiveCommandsTest {
               "--endpoints=" + server.clientUrl());
 
       assertThat(preview.out()).contains("to restore: 1");
-      assertThat(preview.err()).doesNotContain("another cluster", "Warning");
+      assertThat(preview.out() + preview.err()).doesNotContain("another cluster", "Warning");
     }
   }
 

@@ -1,11 +1,12 @@
-// Plans an undo by the rules of `cairnutl undo`. A plan is a list of steps, each with a `key` and an `outcome`.
+// Plans an undo by the rules of `cairnutl undo`. A plan has the `first` and the `last` revision that it undoes, the `current` keys,
+// and `steps`, each with a `key` and an `outcome`.
 // A step that writes also has the `former` and the `seen` key-value, and the revision `since` which the key must not have changed.
-// A scope has the `ranges` to read, `contains(key)`, `isNamespace(key)` and an abort `signal`.
+// A scope has the `ranges` to read, `contains(key)`, `isNamespace(key)`, `namespaceKey(key)` and an abort `signal`.
 import {call, inspect, stream} from './api.js';
 import {fromBase64} from './bytes.js';
 import {counted, hexId, size} from './format.js';
 import {isOpaque, kubernetes} from './kubernetes.js';
-import {inspected, wire} from './ranges.js';
+import {clip, inspected, keyRange, wire} from './ranges.js';
 import {snapshot} from './store.js';
 
 /** The browser holds the keys in memory. */
@@ -23,30 +24,38 @@ export async function planDeletions(scope, first, last) {
   }
   const current = await state(scope);
   const {deleted, later} = await deletions(scope, first, last);
-  const steps = [...later.keys()].filter((key) => !deleted.has(key) && !current.has(key)).map((key) => ({key, outcome: 'later'}));
+  const steps = [...later.values()].filter(({key}) => !deleted.has(key) && !current.has(key))
+      .map(({key, mod_revision: at}) => ({key, at, outcome: 'later'})).sort((one, other) => one.at - other.at);
   for (const [key, former] of deleted) {
     const outcome = isSame(former, current.get(key)) ? 'done' : current.has(key) || later.has(key) ? 'conflict' : 'restore';
-    steps.push({key, former, since: last, outcome});
+    steps.push({key, former, since: last, isShortLived: former.create_revision >= first, outcome});
   }
-  return checked(scope, steps, current);
+  return {first, last, current, steps: await checked(scope, steps, current)};
 }
 
-/** Plans the return to a revision. `actions` are the outcomes that the user has chosen. */
-export async function planState(scope, revision, actions) {
-  const until = await newestRevision(scope);
+/** Plans the return to a revision from `wantedUntil`, or from the newest. `actions` are the outcomes that the user has chosen. */
+export async function planState(scope, revision, wantedUntil, actions) {
+  const newest = await newestRevision(scope);
+  const until = wantedUntil ?? newest;
+  if (revision > until || until > newest) {
+    throw new Error(`The two revisions must be in order, and at most ${newest}.`);
+  }
   const before = await state(scope, revision);
   const after = await state(scope, until);
-  const {deleted} = await deletions(scope, revision + 1, until);
-  const steps = [...deleted.keys()].filter((key) => !before.has(key) && !after.has(key)).map((key) => ({key, outcome: 'missed'}));
+  const current = until === newest ? after : await state(scope, newest);
+  const {deleted, later} = await deletions(scope, revision + 1, until);
+  const steps = [...deleted.keys()].filter((key) => !before.has(key) && !current.has(key)).map((key) => ({key, outcome: 'missed'}));
   for (const key of new Set([...before.keys(), ...after.keys()])) {
     const [former, seen] = [before.get(key), after.get(key)];
     if (!isSame(former, seen)) {
       const action = !former ? 'remove' : seen ? 'revert' : 'restore';
       const isOutdated = !seen && !isSame(former, deleted.get(key));
-      steps.push({key, former, seen, since: until, isOutdated, outcome: actions.includes(action) ? action : 'kept'});
+      const hasChanged = later.has(key) || current.get(key)?.mod_revision !== seen?.mod_revision;
+      const outcome = isSame(former, current.get(key)) ? 'done' : hasChanged ? 'conflict' : action;
+      steps.push({key, former, seen, since: until, isOutdated, outcome: actions.includes(action) ? outcome : 'kept'});
     }
   }
-  return checked(scope, steps, after);
+  return {first: revision + 1, last: until, withPuts: actions.length > 1, current, steps: await checked(scope, steps, current)};
 }
 
 /** Whether a step has yet to be written. */
@@ -63,7 +72,7 @@ export function isSame(one, other) {
 export async function skipDeletedLater(scope, steps) {
   const due = new Map(steps.filter((step) => isDue(step) && !step.seen).map((step) => [step.key, step]));
   const since = [...due.values()].reduce((lowest, step) => Math.min(lowest, step.since), Infinity);
-  for await (const {kv} of deletionsFrom(scope, since + 1, false)) {
+  for await (const {kv} of changesBetween(scope, since + 1, Infinity, {})) {
     if (kv.mod_revision > due.get(kv.key)?.since) {
       due.get(kv.key).outcome = 'conflict';
     }
@@ -94,6 +103,9 @@ async function checked({isNamespace, signal}, steps, current) {
     if (isOpaque(value)) {
       warnings.push({key, outcome: 'opaque'});
     }
+    if (step.isShortLived) {
+      warnings.push({key, outcome: 'brief'});
+    }
     if (step.isOutdated) {
       warnings.push({key, outcome: 'outdated'});
     }
@@ -104,44 +116,63 @@ async function checked({isNamespace, signal}, steps, current) {
 /** The keys that some revisions have `deleted`, with the values to restore, and those that were deleted `later`. */
 async function deletions(scope, first, last) {
   const [deleted, later] = [new BoundedKeys(), new BoundedKeys()];
-  for await (const {kv, prev_kv: former} of deletionsFrom(scope, first, true)) {
+  for await (const {kv, prev_kv: former} of changesBetween(scope, first, Infinity, {withValues: true})) {
     if (kv.mod_revision > last) {
       later.add(kv);
     } else {
-      deleted.add(former);
+      deleted.add({...former, deletedAt: Number(kv.mod_revision)});
     }
   }
-  for (const kv of deleted.values()) {
-    deleted.add(await beforeTermination(kv, scope.signal));
+  // Newest first, so that one look at a namespace serves all objects that were deleted since its creation.
+  const lives = new Map();
+  for (const kv of [...deleted.values()].sort((one, other) => other.deletedAt - one.deletedAt)) {
+    const key = scope.namespaceKey(kv.key);
+    const value = fromBase64(kv.value);
+    if (key && !(lives.get(key)?.since < kv.deletedAt) && (isOpaque(value) || kubernetes(value))) {
+      lives.set(key, await lifeOfNamespace(scope, key, kv.deletedAt - 1));
+    }
+    const mark = lives.get(key)?.mark;
+    deleted.add((await goBack(kv, (each) => isTerminating(each) || isUninstalling(each) || each.mod_revision > mark, scope.signal)).kv);
   }
   return {deleted, later};
 }
 
-async function* deletionsFrom({ranges, contains, signal}, first, withValues) {
+/** The revision `since` which a namespace had existed at `revision`, and that of its `mark` if it was terminating. */
+async function lifeOfNamespace({ranges, signal}, key, revision) {
+  const isInScope = clip(ranges, keyRange(fromBase64(key))).length > 0;
+  const {kvs: [kv] = []} = isInScope ? await call('kv/range', {key, revision}, {signal, bytesMax: Infinity}) : {};
+  return {since: Number(kv?.create_revision ?? 0), mark: (await goBack(kv, isTerminating, signal)).mark};
+}
+
+/** The watch events of the deletions in some revisions, and optionally of the puts. `withValues` adds the former values. */
+export async function* changesBetween({ranges, contains, signal}, first, until, {withValues = false, withPuts = false}) {
   for (const range of ranges) {
-    const {deletions: [last], oldest_revision: oldest} = await inspect('History', {range: inspected(range), limit: 1}, signal);
+    const history = await inspect('History', {range: inspected(range), until: Number.isFinite(until) ? until : 0, limit: 1}, signal);
+    const oldest = history.oldest_revision;
+    const last = Math.max(...history.deletions.concat(withPuts ? history.puts : []).map((burst) => burst.last_revision));
     // Revision 1 is the empty store.
     if (withValues && oldest >= Math.max(2, first)) {
       throw new Error(COMPACTED);
     }
-    const request = {create_request: {...wire(range), start_revision: Math.max(first, oldest + 1), filters: ['NOPUT'], prev_kv: withValues, fragment: true}};
-    for await (const {events = [], canceled, fragment, cancel_reason: reason} of last?.last_revision >= first ? stream('watch', [request], signal) : []) {
+    const request = {create_request: {...wire(range), start_revision: Math.max(first, oldest + 1), filters: withPuts ? [] : ['NOPUT'], prev_kv: withValues, fragment: true}};
+    for await (const {events = [], canceled, fragment, cancel_reason: reason} of last >= first ? stream('watch', [request], signal) : []) {
       if (canceled || (withValues && events.some((event) => !event.prev_kv))) {
         throw new Error(reason ?? COMPACTED);
       }
-      yield* events.filter(({kv}) => contains(kv.key));
-      if (!fragment && events.at(-1)?.kv.mod_revision >= last.last_revision) {
+      yield* events.filter(({kv}) => kv.mod_revision <= until && contains(kv.key));
+      if (!fragment && events.at(-1)?.kv.mod_revision >= last) {
         break;
       }
     }
   }
 }
 
-/** The last version of an object that was not terminating, or else the oldest that the history has. */
-async function beforeTermination(last, signal) {
-  let kv = last;
+/** The last version `kv` of a key that is not doomed, or else the oldest that the history has. `mark` is the revision of the first doomed one. */
+async function goBack(last, isDoomed, signal) {
+  let [kv, mark] = [last, Infinity];
   try {
-    while (isTerminating(kv) && kv.version > 1) {
+    while (isDoomed(kv) && kv.version > 1) {
+      mark = Number(kv.mod_revision);
       [kv] = (await call('kv/range', {key: kv.key, revision: kv.mod_revision - 1}, {signal, bytesMax: Infinity})).kvs;
     }
   } catch (error) {
@@ -149,11 +180,16 @@ async function beforeTermination(last, signal) {
       throw error;
     }
   }
-  return kv;
+  return {kv, mark};
 }
 
 function isTerminating(kv) {
   return kubernetes(fromBase64(kv?.value))?.isTerminating;
+}
+
+/** Helm cannot upgrade a release whose record has the label `status=uninstalling`. */
+function isUninstalling({key, value = ''}) {
+  return atob(key).includes('/sh.helm.release.v1.') && atob(value).includes('\n\x06status\x12\x0cuninstalling');
 }
 
 /** The keys of locks and elections are named after their lease. */
@@ -174,7 +210,7 @@ async function state({ranges, contains, signal}, revision) {
 }
 
 /** Key-values by their keys. */
-class BoundedKeys extends Map {
+export class BoundedKeys extends Map {
   #bytes = 0;
 
   add(kv) {

@@ -30,6 +30,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -119,7 +120,7 @@ public final class OpenArchive implements AutoCloseable {
       ParseResult arguments,
       BackendSource source,
       Terminal terminal,
-      long clusterId,
+      Consumer<String> owner,
       StateWork work)
       throws ToolException {
     return query(
@@ -127,7 +128,7 @@ public final class OpenArchive implements AutoCloseable {
         source,
         terminal,
         archive -> {
-          ArchiveReader reader = archive.readerFor(clusterId);
+          ArchiveReader reader = archive.readerFor(owner);
           Point point = archive.select(reader, Selectors.AT).point();
           archive.progress.plan(2);
           try (ArchivedState state = archive.step("verifying", () -> reader.open(point))) {
@@ -138,12 +139,15 @@ public final class OpenArchive implements AutoCloseable {
         });
   }
 
-  /** Runs {@link ArchiveReader#history} on behalf of the cluster {@code clusterId}. */
+  /**
+   * Runs {@link ArchiveReader#history}. {@code owner} receives the ID of the archive's cluster, in
+   * hexadecimal.
+   */
   public static long readHistory(
       ParseResult arguments,
       BackendSource source,
       Terminal terminal,
-      long clusterId,
+      Consumer<String> owner,
       HistoryWork work)
       throws ToolException {
     return query(
@@ -151,7 +155,7 @@ public final class OpenArchive implements AutoCloseable {
         source,
         terminal,
         archive -> {
-          ArchiveReader reader = archive.readerFor(clusterId);
+          ArchiveReader reader = archive.readerFor(owner);
           archive.progress.plan(1);
           return archive.step("reading", () -> work.read(reader));
         });
@@ -347,16 +351,9 @@ public final class OpenArchive implements AutoCloseable {
     archive.store().close();
   }
 
-  /** Another cluster's archive is not refused, because a restored cluster has a new ID. */
-  private ArchiveReader readerFor(long clusterId) throws IOException, ToolException {
+  private ArchiveReader readerFor(Consumer<String> owner) throws IOException, ToolException {
     Timeline timeline = timeline();
-    String writer = timeline.name().substring(0, timeline.name().indexOf('-'));
-    if (!writer.equals(Long.toHexString(clusterId))) {
-      log.warn(
-          "the archive belongs to another cluster; check --archive-url and --endpoints",
-          field("archive-cluster-id", writer),
-          field("cluster-id", Long.toHexString(clusterId)));
-    }
+    owner.accept(timeline.name().substring(0, timeline.name().indexOf('-')));
     return reader(timeline);
   }
 

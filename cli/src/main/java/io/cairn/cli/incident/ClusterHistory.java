@@ -4,12 +4,14 @@ package io.cairn.cli.incident;
 import io.cairn.archive.replay.HistoryVisitor;
 import io.cairn.cli.command.Responses;
 import io.cairn.cli.command.ToolException;
+import io.cairn.cli.inspection.Question;
 import io.cairn.client.CairnClient;
 import io.cairn.client.Entry;
 import io.cairn.client.Keys;
 import io.cairn.client.Listing;
 import io.cairn.client.Watch;
 import io.cairn.client.remote.RemoteStore;
+import io.cairn.kernel.inspection.RevisionTimes;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
@@ -51,7 +53,13 @@ record ClusterHistory(CairnClient client, Selection keys) implements History {
 
   @Override
   public long copyState(long revision, SavedKeys target) {
-    return list(revision, target::put);
+    return list(
+        revision,
+        kv -> {
+          if (keys.contains(kv.key())) {
+            target.put(kv);
+          }
+        });
   }
 
   @Override
@@ -60,6 +68,20 @@ record ClusterHistory(CairnClient client, Selection keys) implements History {
     visitor.begin(oldest);
     var _ = list(oldest, visitor::visit);
     return changesAfter(oldest, visitor::visit);
+  }
+
+  @Override
+  public long replayChanges(long from, long through, HistoryVisitor visitor) throws ToolException {
+    long oldest = oldestFrom(from);
+    visitor.begin(oldest);
+    return changesAfter(oldest, visitor::visit);
+  }
+
+  @Override
+  public HistoryTimes times() throws ToolException {
+    return new HistoryTimes(
+        Inquiries.askIfKnown(client, new Question.Times(), RevisionTimes.class)
+            .orElse(RevisionTimes.NONE));
   }
 
   /** Passes on the records after {@code revision}, at least up to the revision that it returns. */
@@ -92,10 +114,7 @@ record ClusterHistory(CairnClient client, Selection keys) implements History {
   private long list(long revision, Consumer<KeyValue> action) {
     Keys all = Keys.prefix(keys.prefix().toByteArray());
     Listing listing = revision == 0 ? client.list(all) : client.list(all, revision);
-    listing.stream()
-        .map(ClusterHistory::record)
-        .filter(kv -> keys.contains(kv.key()))
-        .forEach(action);
+    listing.stream().map(ClusterHistory::record).forEach(action);
     return listing.revision();
   }
 

@@ -5,6 +5,8 @@ import io.cairn.archive.replay.HistoryVisitor;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyValue;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Collects from a history the keys that some revisions have deleted, and what happened since. */
 @OnLane("caller")
@@ -14,6 +16,10 @@ final class Deletions implements HistoryVisitor {
   private final SavedKeys live;
   private final SavedKeys deleted;
   private final SavedKeys later;
+
+  /** The revision since which each terminating namespace is known to be so. */
+  private final Map<String, Long> marks = new TreeMap<>();
+
   private long oldest;
   private boolean hasTerminating;
 
@@ -33,6 +39,13 @@ final class Deletions implements HistoryVisitor {
   @Override
   public void visit(KeyValue record) {
     Bytes key = record.key();
+    if (keys.holdsNamespace(key)) {
+      if (Kubernetes.isTerminating(record.value())) {
+        marks.putIfAbsent(keys.namespaceOf(key), record.modRevision());
+      } else {
+        marks.remove(keys.namespaceOf(key));
+      }
+    }
     if (!keys.contains(key)) {
       return;
     }
@@ -44,7 +57,9 @@ final class Deletions implements HistoryVisitor {
       }
       live.remove(key);
     } else {
-      if (!Kubernetes.isTerminating(record.value()) || live.find(key).isEmpty()) {
+      // Controllers react to the emptying of a namespace. For example, a job fails without its pod.
+      boolean isDoomed = Kubernetes.isDoomed(record) || markOf(key) < record.modRevision();
+      if (!isDoomed || live.find(key).isEmpty()) {
         live.put(record);
       }
       if (deleted.find(key).isPresent()) {
@@ -60,8 +75,8 @@ final class Deletions implements HistoryVisitor {
   }
 
   /**
-   * The deleted keys, each with its last value. One that is terminating counts only as a last
-   * resort.
+   * The deleted keys, each with its last value. One from a time when the object or its namespace
+   * was terminating counts only as a last resort.
    */
   SavedKeys deleted() {
     return deleted;
@@ -79,7 +94,7 @@ final class Deletions implements HistoryVisitor {
     return oldest;
   }
 
-  /** Whether a deleted object was terminating already when the history began. */
+  /** Whether a deleted object or its namespace was terminating already when the history began. */
   boolean hasTerminating() {
     return hasTerminating;
   }
@@ -87,6 +102,12 @@ final class Deletions implements HistoryVisitor {
   private void addDeleted(KeyValue last) {
     deleted.put(last);
     later.remove(last.key());
-    hasTerminating |= Kubernetes.isTerminating(last.value());
+    hasTerminating |= Kubernetes.isDoomed(last) || markOf(last.key()) <= oldest;
+  }
+
+  private long markOf(Bytes key) {
+    return marks.isEmpty()
+        ? Long.MAX_VALUE
+        : marks.getOrDefault(keys.namespaceOf(key), Long.MAX_VALUE);
   }
 }

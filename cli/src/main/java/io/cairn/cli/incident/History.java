@@ -7,6 +7,7 @@ import io.cairn.cli.command.BackendSource;
 import io.cairn.cli.command.Terminal;
 import io.cairn.cli.command.ToolException;
 import io.cairn.cli.snapshot.BackupFile;
+import io.cairn.kernel.inspection.RevisionTimes;
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.restore.RestoreSource;
 import io.cairn.spi.environment.OnLane;
@@ -29,6 +30,16 @@ interface History {
    */
   long replay(long from, long through, HistoryVisitor visitor) throws ToolException;
 
+  /** Like {@link #replay}, but may leave out the state at the beginning. */
+  default long replayChanges(long from, long through, HistoryVisitor visitor) throws ToolException {
+    return replay(from, through, visitor);
+  }
+
+  /** Returns the times that are known before a replay. */
+  default HistoryTimes times() throws ToolException {
+    return new HistoryTimes(RevisionTimes.NONE);
+  }
+
   record OfBackup(String file, Selection keys) implements History {
     @Override
     public long copyState(long revision, SavedKeys target) throws ToolException {
@@ -47,28 +58,27 @@ interface History {
     }
   }
 
-  /** The archive takes the revision or the time of a state from the {@code arguments}. */
+  /**
+   * The archive takes the revision or the time of a state from the {@code arguments}. {@code owner}
+   * receives the ID of the cluster that wrote it.
+   */
   record OfArchive(
       ParseResult arguments,
       BackendSource backends,
       Terminal terminal,
-      long clusterId,
+      Consumer<String> owner,
       Selection keys)
       implements History {
     @Override
     public long copyState(long revision, SavedKeys target) throws ToolException {
       return OpenArchive.readState(
-          arguments, backends, terminal, clusterId, state -> copy(state, keys, 0, target));
+          arguments, backends, terminal, owner, state -> copy(state, keys, 0, target));
     }
 
     @Override
     public long replay(long from, long through, HistoryVisitor visitor) throws ToolException {
       return OpenArchive.readHistory(
-          arguments,
-          backends,
-          terminal,
-          clusterId,
-          reader -> reader.history(from, through, visitor));
+          arguments, backends, terminal, owner, reader -> reader.history(from, through, visitor));
     }
   }
 
@@ -79,11 +89,7 @@ interface History {
             source,
             kv -> {
               if ((revision == 0 || kv.modRevision() <= revision) && keys.contains(kv.key())) {
-                if (kv.version() == 0) {
-                  target.remove(kv.key());
-                } else {
-                  target.put(kv);
-                }
+                target.apply(kv);
               }
             });
     if (revision != 0 && (revision < source.compactRevision() || revision > newest)) {

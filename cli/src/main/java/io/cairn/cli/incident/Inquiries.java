@@ -11,6 +11,8 @@ import io.cairn.environment.Printable;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.Refusal;
+import java.util.Optional;
 import picocli.CommandLine.ParseResult;
 
 /** Puts questions to a member of Cairn. */
@@ -19,9 +21,7 @@ final class Inquiries {
 
   static <T> T ask(CairnClient client, Question question, Class<T> response) throws ToolException {
     try {
-      return InspectionJson.decode(
-          Responses.await(client.store().inspect(Caller.LOCAL, InspectionJson.encode(question))),
-          response);
+      return send(client, question, response);
     } catch (ToolException e) {
       throw switch (e.refusal()) {
         case Reason.NotBuiltIn _ ->
@@ -40,6 +40,28 @@ final class Inquiries {
         case null, default -> e;
       };
     }
+  }
+
+  /** The result is empty if the endpoint is etcd, or of a release without the question. */
+  static <T> Optional<T> askIfKnown(CairnClient client, Question question, Class<T> response)
+      throws ToolException {
+    try {
+      return Optional.of(send(client, question, response));
+    } catch (ToolException e) {
+      if (e.refusal() instanceof Reason.NotBuiltIn
+          || (e.refusal() instanceof Reason.Refused(Refusal code, String _)
+              && code == Refusal.INVALID_ARGUMENT)) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  private static <T> T send(CairnClient client, Question question, Class<T> response)
+      throws ToolException {
+    return InspectionJson.decode(
+        Responses.await(client.store().inspect(Caller.LOCAL, InspectionJson.encode(question))),
+        response);
   }
 
   /** Returns a numeric option that must lie between 1 and {@code max}. */

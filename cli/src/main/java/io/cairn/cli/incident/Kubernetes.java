@@ -6,6 +6,7 @@ import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.KeyValue;
 import io.cairn.spi.store.WireCursor;
 import java.util.HexFormat;
 import java.util.List;
@@ -21,6 +22,11 @@ final class Kubernetes {
 
   /** The field numbers from the envelope to the object, its metadata and its deletionTimestamp. */
   private static final List<Integer> DELETION_TIMESTAMP = List.of(2, 1, 9);
+
+  private static final String HELM_RELEASE = "/sh.helm.release.v1.";
+
+  /** The label {@code status=uninstalling} in protobuf. */
+  private static final String UNINSTALLING = "\n\006status\022\014uninstalling";
 
   private static final int LENGTH_DELIMITED = 2;
   private static final Pattern NAMESPACE = Pattern.compile("/?namespaces/([^/]+)");
@@ -71,6 +77,15 @@ final class Kubernetes {
     } catch (IllegalArgumentException | JsonParseException notAnObject) {
       return false;
     }
+  }
+
+  /**
+   * Whether the value shows that its deletion has begun. Helm cannot upgrade a release with its own
+   * such mark.
+   */
+  static boolean isDoomed(KeyValue kv) {
+    return isTerminating(kv.value())
+        || (kv.key().toUtf8().contains(HELM_RELEASE) && kv.value().toUtf8().contains(UNINSTALLING));
   }
 
   private static Bytes field(Bytes message, int number) {

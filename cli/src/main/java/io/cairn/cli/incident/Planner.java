@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.incident;
 
+import io.cairn.archive.replay.HistoryVisitor;
 import io.cairn.cli.command.ToolException;
 import io.cairn.client.CairnException;
 import io.cairn.spi.store.Bytes;
@@ -37,14 +38,18 @@ record Planner(
         span.first() - 1,
         span.last(),
         writer -> {
-          for (KeyValue last : found.later()) {
-            if (last.version() == 0 && found.deleted().find(last.key()).isEmpty()) {
-              tallies.count(last.key(), Outcome.DELETED_LATER);
-            }
-          }
+          tallies.countOutside(
+              found.later().stream()
+                  .filter(
+                      last -> last.version() == 0 && found.deleted().find(last.key()).isEmpty()),
+              span.last(),
+              Outcome.DELETED_LATER);
           for (KeyValue former : found.deleted()) {
             var difference = new Difference(former.key(), former, null);
             if (admits(difference, current, found.later())) {
+              if (former.createRevision() >= span.first()) {
+                tallies.count(former.key(), Outcome.SHORT_LIVED);
+              }
               writer.visit(difference);
             }
           }
@@ -56,7 +61,11 @@ record Planner(
     SavedKeys former = scratch.newKeys();
     SavedKeys seen = scratch.newKeys();
     long revision = copy(source, wanted, former, USE_A_COPY);
-    long until = copy(cluster, wantedUntil, seen, "preview again without --until");
+    long until =
+        copySeen(
+            wantedUntil,
+            seen,
+            "read it from the archive or a later backup, or preview again without --until");
     SavedKeys current = readCurrent();
     var between = new Deletions(cluster.keys(), new Span(revision + 1, until), scratch);
     long oldest = cluster.oldestFrom(Math.min(revision, until));
@@ -89,7 +98,7 @@ record Planner(
                       .filter(last ->
                           difference.action() == Outcome.RESTORE
                               && !difference.isUndone(last)
-                              && !Kubernetes.isTerminating(last.value()))
+                              && !Kubernetes.isDoomed(last))
                       .ifPresent(last -> tallies.count(last.key(), Outcome.OUTDATED));
                   writer.visit(difference);
                 }
@@ -106,7 +115,9 @@ record Planner(
         StreamSupport.stream(record.listEarlier().spliterator(), false)
             .anyMatch(write -> write.guard() != 0);
     SavedKeys later =
-        needsHistory ? changesAfter(copy(cluster, until, seen, IRREVERSIBLE)) : scratch.newKeys();
+        needsHistory
+            ? changesAfter(cluster.oldestFrom(copySeen(until, seen, IRREVERSIBLE)))
+            : scratch.newKeys();
     return new Plan(
         revision,
         until,
@@ -176,6 +187,35 @@ record Planner(
       return true;
     }
     return false;
+  }
+
+  /**
+   * Copies the state at the end of a selection, from the source if the cluster has compacted it.
+   */
+  private long copySeen(long until, SavedKeys target, String ifCompacted) throws ToolException {
+    if (until == 0 || source.equals(cluster) || cluster.oldestFrom(until) <= until) {
+      return copy(cluster, until, target, ifCompacted);
+    }
+    var state =
+        new HistoryVisitor() {
+          long oldest;
+
+          @Override
+          public void begin(long revision) {
+            oldest = revision;
+          }
+
+          @Override
+          public void visit(KeyValue record) {
+            if (record.modRevision() <= until && cluster.keys().contains(record.key())) {
+              target.apply(record);
+            }
+          }
+        };
+    if (source.replay(until, until, state) < until || state.oldest > until) {
+      throw compacted(until, ifCompacted);
+    }
+    return until;
   }
 
   private SavedKeys readCurrent() throws ToolException {

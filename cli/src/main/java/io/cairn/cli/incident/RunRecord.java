@@ -8,8 +8,9 @@ import io.cairn.environment.FileFailure;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyValue;
-import java.io.BufferedReader;
+import java.io.BufferedInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -22,8 +23,8 @@ import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.stream.LongStream;
-import java.util.stream.StreamSupport;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The file in which the runs of one undo note their writes, so that it can be reversed whole.
@@ -88,19 +89,40 @@ final class RunRecord implements AutoCloseable {
 
   /** Opens or creates the record of the undo that {@code title} describes. */
   static RunRecord open(Path path, String title, Scratch scratch) throws ToolException {
+    return open(path, title, scratch, true);
+  }
+
+  /** Opens an existing record, and never changes it. */
+  static RunRecord read(Path path, String title, Scratch scratch) throws ToolException {
+    return open(path, title, scratch, false);
+  }
+
+  private static RunRecord open(Path path, String title, Scratch scratch, boolean writes)
+      throws ToolException {
     try {
       FileChannel file =
           FileChannel.open(
               path,
-              EnumSet.of(
-                  StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
+              writes
+                  ? EnumSet.of(
+                      StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)
+                  : EnumSet.of(StandardOpenOption.READ),
               PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
       try {
-        if (file.tryLock() == null) {
+        if (file.tryLock(0, Long.MAX_VALUE, !writes) == null) {
           throw new IOException("another run is using it");
         }
         RunRecord record = new RunRecord(path, file, scratch.newKeys());
-        record.load(title + "\n");
+        if (file.size() > 0) {
+          long end = record.load(title);
+          if (writes) {
+            file.truncate(end).position(end);
+          }
+        } else if (writes) {
+          record.unsaved.append(title).append('\n');
+        } else {
+          throw new IOException("it is empty, so it names no write to take back");
+        }
         return record;
       } catch (IOException | RuntimeException e) {
         file.close();
@@ -118,10 +140,7 @@ final class RunRecord implements AutoCloseable {
 
   /** All that {@link #findEarlier} finds, in key order. */
   Iterable<Write> listEarlier() {
-    return () ->
-        StreamSupport.stream(earlier.spliterator(), false)
-            .map(line -> parse(line.value().toUtf8()))
-            .iterator();
+    return () -> earlier.stream().map(line -> parse(line.value().toUtf8())).iterator();
   }
 
   void add(Write write) {
@@ -133,6 +152,9 @@ final class RunRecord implements AutoCloseable {
 
   /** Returns when all that was added is on disk. */
   void save() throws ToolException {
+    if (unsaved.isEmpty()) {
+      return;
+    }
     ByteBuffer lines = ISO_8859_1.encode(unsaved.toString());
     unsaved.setLength(0);
     try {
@@ -154,20 +176,17 @@ final class RunRecord implements AutoCloseable {
     }
   }
 
-  private void load(String title) throws IOException {
-    long size = file.size();
-    if (size == 0) {
-      unsaved.append(title);
-      return;
-    }
-    if (!new String(Channels.newInputStream(file).readNBytes(title.length()), ISO_8859_1)
-        .equals(title)) {
+  /** Returns the end of the last whole line. A crash can leave a part of a line after it. */
+  private long load(String title) throws IOException {
+    InputStream in = new BufferedInputStream(Channels.newInputStream(file));
+    String start = new String(in.readNBytes(title.length()), ISO_8859_1);
+    String rest = start.equals(title) ? readLine(in) : null;
+    if (rest == null || !rest.isBlank()) {
       throw new IOException("it is not the record of this undo in this cluster");
     }
-    var lines = new BufferedReader(Channels.newReader(file, ISO_8859_1));
-    long end = title.length();
-    // A crash can leave a last line without its end.
-    for (String line; (line = lines.readLine()) != null && end + line.length() < size; ) {
+    long end = (long) title.length() + rest.length();
+    for (String whole; (whole = readLine(in)) != null; end += whole.length()) {
+      String line = whole.stripTrailing();
       try {
         Write write = parse(line);
         if (write.revision() == UNWRITTEN) {
@@ -178,9 +197,20 @@ final class RunRecord implements AutoCloseable {
       } catch (IllegalArgumentException e) {
         throw new IOException("it is damaged at byte " + end, e);
       }
-      end += line.length() + 1;
     }
-    file.truncate(end).position(end);
+    return end;
+  }
+
+  /** Returns a line with its end, which a copy to another system may have turned into CRLF. */
+  private static @Nullable String readLine(InputStream in) throws IOException {
+    var line = new StringBuilder();
+    for (int next; (next = in.read()) >= 0; ) {
+      line.append((char) next);
+      if (next == '\n') {
+        return line.toString();
+      }
+    }
+    return null;
   }
 
   private static Write parse(String line) {

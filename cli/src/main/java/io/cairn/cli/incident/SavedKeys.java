@@ -48,6 +48,15 @@ final class SavedKeys implements Iterable<KeyValue>, AutoCloseable {
     }
   }
 
+  /** Follows a record of a history. */
+  void apply(KeyValue record) {
+    if (record.version() == 0) {
+      remove(record.key());
+    } else {
+      put(record);
+    }
+  }
+
   void remove(Bytes key) {
     var _ = index.writer().tombstone(key, end++, 0);
   }
@@ -60,10 +69,12 @@ final class SavedKeys implements Iterable<KeyValue>, AutoCloseable {
   /** Iterates in key order. */
   @Override
   public Iterator<KeyValue> iterator() {
+    return stream().iterator();
+  }
+
+  Stream<KeyValue> stream() {
     IndexCursor rows = index.writer().scan(KeyRange.ALL, IndexReader.LATEST);
-    return Stream.iterate(rows, IndexCursor::next, UnaryOperator.identity())
-        .map(this::read)
-        .iterator();
+    return Stream.iterate(rows, IndexCursor::next, UnaryOperator.identity()).map(this::read);
   }
 
   private KeyValue read(IndexCursor row) {

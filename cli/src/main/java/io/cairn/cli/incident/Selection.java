@@ -6,10 +6,12 @@ import java.util.regex.Pattern;
 
 /** The keys that an undo is about. An empty {@code namespace} selects all. */
 record Selection(Bytes prefix, Pattern pattern, String namespace) {
+  private static final Bytes REGISTRY = Bytes.utf8("/registry/");
+
   boolean contains(Bytes key) {
     return key.startsWith(prefix)
         && pattern.matcher(key.toUtf8()).find()
-        && (namespace.isEmpty() || Kubernetes.namespaceOf(path(key)).equals(namespace));
+        && (namespace.isEmpty() || namespaceOf(key).equals(namespace));
   }
 
   boolean isWholePrefix() {
@@ -18,12 +20,12 @@ record Selection(Bytes prefix, Pattern pattern, String namespace) {
 
   /** Whether a selected key holds the selected namespace itself. */
   boolean isNamespace(Bytes key) {
-    return !namespace.isEmpty() && Kubernetes.isNamespace(path(key));
+    return !namespace.isEmpty() && holdsNamespace(key);
   }
 
   /** Whether a selected key holds a namespace, although none is selected with its objects. */
   boolean isBareNamespace(Bytes key) {
-    return namespace.isEmpty() && Kubernetes.isNamespace(path(key));
+    return namespace.isEmpty() && holdsNamespace(key);
   }
 
   /** Returns the first folder below the prefix that holds a selected key, or else the prefix. */
@@ -36,7 +38,22 @@ record Selection(Bytes prefix, Pattern pattern, String namespace) {
     return prefix;
   }
 
+  /** Whether any key holds a namespace within the prefix. */
+  boolean holdsNamespace(Bytes key) {
+    return key.startsWith(prefix) && Kubernetes.isNamespace(path(key));
+  }
+
+  /** Takes a key with the prefix. The result is empty if it has no namespace. */
+  String namespaceOf(Bytes key) {
+    return Kubernetes.namespaceOf(path(key));
+  }
+
+  /** Removes the API server's prefix, which is the given one or else Kubernetes' default. */
   private String path(Bytes key) {
-    return key.slice(prefix.length(), key.length()).toUtf8();
+    String given = key.slice(prefix.length(), key.length()).toUtf8();
+    return key.startsWith(REGISTRY)
+            && (REGISTRY.startsWith(prefix) || Kubernetes.namespaceOf(given).isEmpty())
+        ? key.slice(REGISTRY.length(), key.length()).toUtf8()
+        : given;
   }
 }

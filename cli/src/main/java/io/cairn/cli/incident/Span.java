@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.incident;
 
+import io.cairn.kernel.inspection.Changes.Burst;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -8,6 +9,10 @@ import java.util.regex.Pattern;
 /** A range of revisions, written as {@code 7} or {@code 7-9}. Both ends are inclusive. */
 record Span(long first, long last) {
   private static final Pattern FORM = Pattern.compile("(\\d{1,18})(?:-(\\d{1,18}))?");
+
+  static Span of(Burst row) {
+    return new Span(row.firstRevision(), row.lastRevision());
+  }
 
   static Optional<Span> parse(String text) {
     Matcher range = FORM.matcher(text);

@@ -3,11 +3,14 @@ package io.cairn.cli.incident;
 
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.KeyValue;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
@@ -21,6 +24,10 @@ final class Tallies {
   static final class Tally {
     long count;
     final List<Bytes> keys = new ArrayList<>();
+
+    /** The revision of each listed key that lies outside the selection. */
+    final Map<Bytes, Long> revisions = new TreeMap<>();
+
     final Map<Bytes, Long> folders = new TreeMap<>();
   }
 
@@ -44,6 +51,29 @@ final class Tallies {
     Bytes folder = selection.folderOf(key);
     boolean fits = tally.folders.size() < FOLDERS_MAX || tally.folders.containsKey(folder);
     tally.folders.merge(fits ? folder.compact() : selection.prefix(), 1L, Long::sum);
+  }
+
+  /** Counts changes outside a selection, and lists those nearest to its {@code edge}. */
+  void countOutside(Stream<KeyValue> changes, long edge, Outcome outcome) {
+    var nearest =
+        new TreeSet<>(
+            Comparator.<KeyValue>comparingLong(each -> Math.abs(each.modRevision() - edge))
+                .thenComparing(KeyValue::key));
+    changes.forEach(each -> {
+      count(each.key(), outcome);
+      nearest.add(each);
+      if (nearest.size() > listedMax) {
+        nearest.pollLast();
+      }
+    });
+    Tally tally = all.get(outcome);
+    if (tally != null) {
+      tally.keys.clear();
+      for (KeyValue each : nearest) {
+        tally.keys.add(each.key());
+        tally.revisions.put(each.key(), each.modRevision());
+      }
+    }
   }
 
   /** Notes a value that the undo writes. */

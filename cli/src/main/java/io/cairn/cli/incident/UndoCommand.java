@@ -30,11 +30,11 @@ import io.cairn.kernel.inspection.Changes;
 import io.cairn.kernel.inspection.RevisionClock;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.Reason;
-import io.cairn.spi.store.Refusal;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +76,8 @@ public final class UndoCommand implements Command {
             Report.of(arguments, terminal),
             terminal.err(),
             options,
-            NextCommand.of(keys.prefix(), arguments));
+            NextCommand.of(keys.prefix(), arguments),
+            new LinkedHashSet<>());
     options.check();
     try (Scratch scratch = new Scratch();
         CairnClient client = new EtcdctlOptions(arguments).connect()) {
@@ -85,9 +86,10 @@ public final class UndoCommand implements Command {
       if (options.has(BACKUP)) {
         source = new History.OfBackup(options.text(BACKUP), keys);
       } else if (options.has(ARCHIVE)) {
+        String id = Long.toHexString(cluster.header().clusterId());
         source =
             new History.OfArchive(
-                arguments, backends, terminal, cluster.header().clusterId(), keys);
+                arguments, backends, terminal, owner -> checkOwner(owner, id, report), keys);
       }
       if (options.lists()) {
         list(source, cluster, options, report);
@@ -110,6 +112,15 @@ public final class UndoCommand implements Command {
     }
   }
 
+  /** Another cluster's archive is not refused, because a restored cluster has a new ID. */
+  private static void checkOwner(String owner, String clusterId, UndoReport report) {
+    if (!owner.equals(clusterId)) {
+      report.warn(
+          "the archive belongs to another cluster, %s, and this one is %s; check --archive-url and --endpoints"
+              .formatted(Printable.of(owner), clusterId));
+    }
+  }
+
   private static void list(
       History source, ClusterHistory cluster, UndoOptions options, UndoReport report)
       throws ToolException {
@@ -117,30 +128,24 @@ public final class UndoCommand implements Command {
     long until = options.revision(UNTIL) == 0 ? Long.MAX_VALUE : options.revision(UNTIL);
     Selection keys = cluster.keys();
     if (source.equals(cluster) && keys.isWholePrefix()) {
-      var question = new Question.History(KeyRange.prefix(keys.prefix()), until, rows);
-      report.list(Inquiries.ask(cluster.client(), question, Changes.class), null);
+      var question = new Question.History(KeyRange.prefix(keys.prefix()), 0, until, rows);
+      Changes found = Inquiries.ask(cluster.client(), question, Changes.class);
+      report.list(found, null, found.revision());
     } else {
-      var list = new ChangeList(keys, until);
+      var list = new ChangeList(keys, until, source.times());
       Changes found = list.changes(source.replay(0, until, list), rows);
       if (source.equals(cluster)) {
         found = dated(found, cluster.client());
       }
-      report.list(found, list.namespaceDeletion().orElse(null));
+      report.list(found, list.namespaceDeletion().orElse(null), cluster.header().revision());
     }
   }
 
-  /** Adds the times, which a watch does not report. */
+  /** Another member may know times that this one does not. */
   private static Changes dated(Changes changes, CairnClient client) throws ToolException {
-    try {
-      return changes.withAges(
-          Inquiries.ask(client, new Question.Ages(changes.bounds()), long[].class));
-    } catch (ToolException e) {
-      if (e.refusal() instanceof Reason.Refused(Refusal code, String _)
-          && code == Refusal.INVALID_ARGUMENT) {
-        return changes; // A member of R5 does not know the question.
-      }
-      throw e;
-    }
+    return Inquiries.askIfKnown(client, new Question.Ages(changes.bounds()), long[].class)
+        .map(changes::withAges)
+        .orElse(changes);
   }
 
   private static void undo(Planner planner, UndoOptions options, UndoReport report)
@@ -149,7 +154,8 @@ public final class UndoCommand implements Command {
       Span span =
           options.deleted().orElse(new Span(options.revision(REV) + 1, options.revision(UNTIL)));
       Path path = Path.of(options.text(REVERSE));
-      try (RunRecord record = open(path, planner, span.last())) {
+      try (RunRecord record =
+          RunRecord.read(path, title(planner, span.last()), planner.scratch())) {
         execute(
             planner, planner.ofRecord(record, span.first() - 1, span.last()), report, null, null);
       }
@@ -162,7 +168,10 @@ public final class UndoCommand implements Command {
     }
     Path path =
         options.has(RECORD) ? Path.of(options.text(RECORD)).toAbsolutePath() : RunRecord.newPath();
-    try (RunRecord record = options.isSet(APPLY) ? open(path, planner, plan.until()) : null) {
+    try (RunRecord record =
+        options.isSet(APPLY)
+            ? RunRecord.open(path, title(planner, plan.until()), planner.scratch())
+            : null) {
       execute(planner, plan, report, path, record);
     }
   }
@@ -183,11 +192,9 @@ public final class UndoCommand implements Command {
   }
 
   /** The title leaves out the source, so that a run can continue from a copy after a compaction. */
-  private static RunRecord open(Path path, Planner planner, long until) throws ToolException {
-    String title =
-        "cairnutl undo in cluster %x up to revision %s"
-            .formatted(planner.cluster().header().clusterId(), until);
-    return RunRecord.open(path, title, planner.scratch());
+  private static String title(Planner planner, long until) throws ToolException {
+    return "cairnutl undo in cluster %x up to revision %s"
+        .formatted(planner.cluster().header().clusterId(), until);
   }
 
   private static void execute(
@@ -216,16 +223,49 @@ public final class UndoCommand implements Command {
       if (!writes) {
         throw e;
       }
-      report.result(run, false);
+      report.result(run, null, false);
       throw incomplete(e, plan, options);
     }
-    report.result(run, true);
+    report.result(run, writes || options.has(REVERSE) ? null : draw(planner, plan, report), true);
     if (undo.firstRefusal().isPresent()) {
       throw new ToolException(
           "the cluster has refused some keys: " + Printable.of(undo.firstRefusal().get()));
     }
     if (writes && planner.tallies().hasAny(Outcome.TERMINATING)) {
       throw new ToolException("some objects were terminating, and have not been restored");
+    }
+  }
+
+  private static UndoReport.@Nullable Drawing draw(
+      Planner planner, Planner.Plan plan, UndoReport report) {
+    if (plan.revision() >= plan.until()) {
+      return null;
+    }
+    UndoOptions options = report.options();
+    ClusterHistory cluster = planner.cluster();
+    try {
+      // A backup usually ends at the state to go back to, so the changes since are in the cluster.
+      boolean readsSource =
+          !options.has(BACKUP)
+              || options.has(DELETED)
+              || cluster.oldestFrom(plan.until()) > plan.until();
+      History history = readsSource ? planner.source() : cluster;
+      HistoryTimes times = history.times();
+      var reader =
+          new SurroundingsReader(
+              cluster.keys(),
+              new Span(plan.revision() + 1, plan.until()),
+              options.undoesPuts(),
+              times,
+              planner.scratch());
+      return new UndoReport.Drawing(
+          reader.read(history, planner.tallies()), times.now(), readsSource);
+    } catch (ToolException | CairnException e) {
+      // Damage or a compaction outside the selection must not prevent the undo.
+      report.warn(
+          "cannot show the changes around the selection: "
+              + Printable.of(String.valueOf(e.getMessage())));
+      return null;
     }
   }
 

@@ -52,8 +52,8 @@ record UndoOptions(ParseResult arguments) {
             SharedOptions.text(
                 NAMESPACE,
                 "NAME",
-                "Take only this namespace of Kubernetes and its objects. PREFIX is the API"
-                    + " server's, such as /registry/."))
+                "Take only this namespace of Kubernetes and its objects. If the API server's prefix"
+                    + " is not /registry/, PREFIX must be that prefix."))
         .addOption(
             SharedOptions.text(
                 RECORD,
@@ -124,6 +124,10 @@ record UndoOptions(ParseResult arguments) {
 
   boolean lists() {
     return isSet(LIST) || !has(DELETED, REV, AT, BACKUP);
+  }
+
+  boolean undoesPuts() {
+    return isSet(REVERT_CHANGED) || isSet(REMOVE_NEW);
   }
 
   boolean reversesRecord() {

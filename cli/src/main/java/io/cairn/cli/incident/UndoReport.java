@@ -16,26 +16,24 @@ import static io.cairn.cli.incident.UndoOptions.UNTIL;
 
 import io.cairn.environment.Printable;
 import io.cairn.kernel.inspection.Changes;
-import io.cairn.kernel.inspection.RevisionClock;
+import io.cairn.kernel.inspection.Changes.Burst;
 import io.cairn.spi.store.Bytes;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The output of {@code cairnutl undo}. Each step ends with the next command. */
-record UndoReport(Report report, PrintStream err, UndoOptions options, NextCommand given) {
-  private static final DateTimeFormatter TIME =
-      DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
-
+record UndoReport(
+    Report report, PrintStream err, UndoOptions options, NextCommand given, Set<String> warnings) {
   /** A namespace of Kubernetes has fewer kinds of objects. A higher --limit raises this. */
   private static final int FOLDERS_SHOWN = 50;
 
@@ -50,7 +48,23 @@ record UndoReport(Report report, PrintStream err, UndoOptions options, NextComma
       long until,
       String written,
       @Nullable String record,
-      Map<String, Counted> outcomes) {}
+      Map<String, Counted> outcomes,
+      @Nullable Surroundings surroundings,
+      Set<String> warnings) {}
+
+  /** The list as JSON. */
+  record Listed(
+      long revision,
+      long oldestRevision,
+      List<Burst> deletions,
+      List<Burst> puts,
+      Set<String> warnings) {}
+
+  /**
+   * The surroundings of a preview. {@code isMovable} says whether they come from the source, which
+   * can then serve other bounds.
+   */
+  record Drawing(Surroundings around, Instant now, boolean isMovable) {}
 
   record Counted(long count, List<Bytes> keys, List<Folder> folders) {
     static Counted of(Tallies.Tally tally) {
@@ -65,40 +79,64 @@ record UndoReport(Report report, PrintStream err, UndoOptions options, NextComma
 
   record Folder(Bytes prefix, long count) {}
 
-  void list(Changes changes, @Nullable Span namespaceDeletion) {
+  /** Makes a warning a part of the output, once. */
+  void warn(String text) {
+    if (warnings.add(text)) {
+      (report.isJson() ? err : report.out()).println("Warning: " + text + ".");
+    }
+  }
+
+  void list(Changes changes, @Nullable Span namespaceDeletion, long clusterRevision) {
     if (report.isJson()) {
-      report.json(changes);
+      report.json(
+          new Listed(
+              changes.revision(),
+              changes.oldestRevision(),
+              changes.deletions(),
+              changes.puts(),
+              warnings));
       return;
     }
     PrintStream out = report.out();
     out.printf(
         "The history has the revisions %d to %d.%n", changes.oldestRevision(), changes.revision());
-    table("Deletions", changes.deletions());
-    table("Puts", changes.puts());
-    if (!changes.puts().isEmpty()) {
-      out.println(
-          "\nTo take back puts, add --revert-changed and the option in their column BEFORE.");
+    if (changes.oldestRevision() > 1) {
+      out.println("The oldest rows may lack their beginning. " + whereEarlierChangesAre());
     }
+    var tables = new BurstTables(report, Instant.now());
+    tables.list("Deletions", changes.deletions(), span -> DELETED + " " + span);
+    tables.list(
+        "Puts",
+        changes.puts(),
+        span -> "%s %d %s %d".formatted(REV, span.first() - 1, UNTIL, span.last()));
     NextCommand next = given.without(LIST, UNTIL, LIMIT);
+    if (!changes.puts().isEmpty()) {
+      Burst row = mostSudden(changes.puts());
+      offer(
+          "To revert a row of puts, preview with its options. For the row of "
+              + Report.counted(row.changes(), "put"),
+          between(next.with(UndoOptions.REVERT_CHANGED), Span.of(row)));
+    }
     if (namespaceDeletion != null) {
       offer(
-          "To preview the return of the namespace with its objects",
+          "To preview the return of what was deleted while the namespace was terminating",
           next.with(DELETED, namespaceDeletion));
     } else if (!changes.deletions().isEmpty()) {
-      Changes.Burst row =
-          Collections.max(changes.deletions(), Comparator.comparingDouble(UndoReport::suddenness));
+      Burst row = mostSudden(changes.deletions());
       offer(
-          "To preview the return of a row's keys, name its revisions. For the row of "
+          "To preview the return of a row's keys, use its options. For the row of "
               + Report.counted(row.changes(), "deletion"),
-          next.with(DELETED, span(row)));
+          next.with(DELETED, Span.of(row)));
     } else if (options.has(BACKUP)) {
-      offer("The backup has no deletion of these keys. To preview a return to its state", next);
+      offer(
+          "The backup has no deletion of these keys. To preview a return to its state",
+          next.with(REV, changes.revision()).with(UNTIL, clusterRevision));
     } else {
-      out.println(
-          "\nThe history has no deletion of these keys."
-              + (options.has(ARCHIVE)
-                  ? ""
-                  : " For earlier ones, add --archive-url URL, or --backup FILE --list."));
+      out.println("\nThe history has no deletion of these keys.");
+      if (options.has(UndoOptions.NAMESPACE)) {
+        out.println(
+            "If the API server's --etcd-prefix is not /registry, name exactly that prefix.");
+      }
     }
   }
 
@@ -114,7 +152,7 @@ record UndoReport(Report report, PrintStream err, UndoOptions options, NextComma
     }
   }
 
-  void result(Run run, boolean isComplete) {
+  void result(Run run, @Nullable Drawing drawing, boolean isComplete) {
     boolean applied = options.isSet(APPLY);
     Tallies tallies = run.tallies();
     if (report.isJson()) {
@@ -124,7 +162,14 @@ record UndoReport(Report report, PrintStream err, UndoOptions options, NextComma
       String record = applied && run.record() != null ? run.record().toString() : null;
       report.json(
           new Result(
-              applied, run.revision(), run.until(), run.written().toString(), record, named));
+              applied,
+              run.revision(),
+              run.until(),
+              run.written().toString(),
+              record,
+              named,
+              drawing == null ? null : drawing.around(),
+              warnings));
       return;
     }
     PrintStream out = report.out();
@@ -138,8 +183,11 @@ record UndoReport(Report report, PrintStream err, UndoOptions options, NextComma
     if (run.revision() > run.until()) {
       out.println("The source is ahead of this cluster, so it may come from another one.");
     }
-    tallies.forEach(
-        (outcome, tally) -> print(applied ? outcome.applied : outcome.planned, Counted.of(tally)));
+    if (drawing != null) {
+      new BurstTables(report, drawing.now())
+          .draw(options.undoesPuts() ? "Changes" : "Deletions", drawing.around());
+    }
+    tallies.forEach((outcome, tally) -> print(applied ? outcome.applied : outcome.planned, tally));
     if (tallies.hasAny(Outcome.TERMINATING)) {
       out.println(
           "\nTo restore terminating objects as they were before, "
@@ -152,6 +200,9 @@ record UndoReport(Report report, PrintStream err, UndoOptions options, NextComma
           "\n"
               + "A namespace is deleted after its objects, so these revisions may miss them. To"
               + " find all, list the changes with --namespace NAME.");
+    }
+    if (drawing != null && drawing.isMovable()) {
+      offerOtherBounds(drawing.around(), pinned(run));
     }
     if (!isComplete) {
       offer("To continue", writing(run));
@@ -166,6 +217,7 @@ record UndoReport(Report report, PrintStream err, UndoOptions options, NextComma
     } else if (!applied) {
       offer(
           "Nothing was written. To write this"
+              + (warnings.isEmpty() ? "" : " despite the warning at the top")
               + (options.has(UndoOptions.NAMESPACE) || tallies.hasKubernetesObjects()
                   ? ", stop kube-controller-manager and run"
                   : ""),
@@ -178,10 +230,50 @@ record UndoReport(Report report, PrintStream err, UndoOptions options, NextComma
     }
   }
 
-  private void print(String heading, Counted counted) {
+  private void offerOtherBounds(Surroundings around, NextCommand same) {
+    if (around.cutAt() != 0) {
+      report
+          .out()
+          .printf(
+              "%nWarning: the history begins at revision %d, so it may lack the beginning of this"
+                  + " change.%n%s%n",
+              around.cutAt(), whereEarlierChangesAre());
+    }
+    Function<Span, NextCommand> moved =
+        span -> options.has(DELETED) ? same.with(DELETED, span) : between(same, span);
+    if (around.core().isPresent()) {
+      report
+          .out()
+          .println(
+              "\n"
+                  + "Any revision can be a bound. To leave out the keys that contain TEXT, add"
+                  + " --match '^(?!.*TEXT)'.");
+    }
+    around.earlier().ifPresent(span -> offer("Wider, with the row before", moved.apply(span)));
+    around.later().ifPresent(span -> offer("Wider, with the row after", moved.apply(span)));
+    around
+        .core()
+        .ifPresent(row ->
+            offer(
+                "Narrower, only the row of %s".formatted(number(row.changes())),
+                moved.apply(Span.of(row))));
+  }
+
+  private String whereEarlierChangesAre() {
+    return options.has(ARCHIVE)
+        ? "For earlier changes, list a backup with --backup FILE --list."
+        : "For compacted changes, list with --archive-url URL, or with %s--backup FILE --list."
+            .formatted(options.has(BACKUP) ? "an older " : "");
+  }
+
+  private void print(String heading, Tallies.Tally tally) {
+    Counted counted = Counted.of(tally);
     PrintStream out = report.out();
     out.printf("%n%s: %s%n", heading, number(counted.count()));
-    counted.keys().forEach(key -> out.println("  " + Printable.of(key)));
+    for (Bytes key : counted.keys()) {
+      Long revision = tally.revisions.get(key);
+      out.println("  " + Printable.of(key) + (revision == null ? "" : "  at " + revision));
+    }
     long hidden = counted.count() - counted.keys().size();
     if (hidden > 0) {
       out.printf(
@@ -220,33 +312,11 @@ record UndoReport(Report report, PrintStream err, UndoOptions options, NextComma
     out.flush();
   }
 
-  private void table(String title, List<Changes.Burst> bursts) {
-    Instant now = Instant.now();
-    report.table(
-        title,
-        1,
-        List.of("COUNT", "BEFORE", "REVISIONS", "BEGAN", "TOOK", "FOR EXAMPLE"),
-        bursts,
-        burst -> {
-          boolean isKnown = burst.firstAgeMillis() != RevisionClock.UNKNOWN;
-          return List.of(
-              number(burst.changes()),
-              "--rev " + (burst.firstRevision() - 1),
-              span(burst).toString(),
-              isKnown ? TIME.format(now.minusMillis(burst.firstAgeMillis())) : "unknown",
-              isKnown ? number((burst.firstAgeMillis() - burst.lastAgeMillis()) / 1000) + " s" : "",
-              Printable.of(burst.key()));
-        });
+  private static NextCommand between(NextCommand command, Span span) {
+    return command.with(REV, span.first() - 1).with(UNTIL, span.last());
   }
 
-  /** An accident deletes many keys in few revisions. */
-  private static double suddenness(Changes.Burst burst) {
-    return (double) burst.changes()
-        * burst.changes()
-        / (burst.lastRevision() - burst.firstRevision() + 1);
-  }
-
-  private static Span span(Changes.Burst burst) {
-    return new Span(burst.firstRevision(), burst.lastRevision());
+  private static Burst mostSudden(List<Burst> rows) {
+    return Collections.max(rows, Comparator.comparingDouble(Burst::suddenness));
   }
 }

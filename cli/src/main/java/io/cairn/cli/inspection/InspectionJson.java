@@ -78,7 +78,7 @@ public final class InspectionJson {
       case Question.History history -> isComplete(history.range());
       case Question.Top top -> top.order() != null;
       case Question.Revision(long ageMillis) -> ageMillis >= 0;
-      case Question.Age _ -> true;
+      case Question.Age _, Question.Times _ -> true;
       case Question.Ages(var revisions) -> revisions != null && !revisions.contains(null);
     };
   }

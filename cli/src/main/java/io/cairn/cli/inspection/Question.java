@@ -17,9 +17,9 @@ public sealed interface Question {
 
   /**
    * Asks for the {@link io.cairn.kernel.inspection.Changes} up to the revision {@code until}, or
-   * for all if that is 0.
+   * for all if that is 0. Members of R6 and earlier ignore {@code from}.
    */
-  record History(KeyRange range, long until, int limit) implements Question {}
+  record History(KeyRange range, long from, long until, int limit) implements Question {}
 
   /**
    * Asks for the revision that was current at a time. The response is a number, -1 if no member
@@ -34,6 +34,9 @@ public sealed interface Question {
 
   /** Asks for the age of each revision, as the member that applied it first knows it. */
   record Ages(List<Long> revisions) implements Question {}
+
+  /** Asks for the {@link io.cairn.kernel.inspection.RevisionTimes} of the member. */
+  record Times() implements Question {}
 
   /** Asks for the {@link Load} of the cluster. */
   record Top(int seconds, Load.Order order, int limit) implements Question {}

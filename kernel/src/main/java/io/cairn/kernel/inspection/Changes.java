@@ -7,6 +7,7 @@ import io.cairn.kernel.state.StateView;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.PrimitiveIterator;
 import java.util.function.Supplier;
@@ -26,6 +27,11 @@ public record Changes(long revision, long oldestRevision, List<Burst> deletions,
   public static final int BURSTS_MAX = 100;
 
   /**
+   * The index yields changes by key. Those of this many newest revisions are put in order first.
+   */
+  private static final int ORDERED_MAX = 1 << 20;
+
+  /**
    * The changes between two revisions, both inclusive. An age may be {@link RevisionClock#UNKNOWN}.
    *
    * @param key one of the changed keys
@@ -36,31 +42,66 @@ public record Changes(long revision, long oldestRevision, List<Burst> deletions,
       long firstAgeMillis,
       long lastAgeMillis,
       long changes,
-      Bytes key) {}
+      Bytes key) {
+    /** Keeps a few simultaneous changes from counting as an enormous rate. */
+    private static final long MOMENT_MILLIS = 250;
+
+    /** The duration, which is an estimate if an age is unknown. */
+    public long millis() {
+      return Bursts.millisBetween(firstRevision, firstAgeMillis, lastRevision, lastAgeMillis);
+    }
+
+    /** Ranks bursts. An accident has a high rate, many changes, and often large requests. */
+    public double suddenness() {
+      double count = (double) Math.max(1, changes);
+      return count
+          / (millis() + MOMENT_MILLIS)
+          * Math.log(count)
+          * Math.max(1, count / (lastRevision - firstRevision + 1));
+    }
+  }
 
   /**
-   * Divides all changes up to {@code revisionMax} into at most {@code burstsMax} bursts of each
-   * kind.
+   * Divides the changes from {@code revisionMin} to {@code revisionMax} into at most {@code
+   * burstsMax} bursts of each kind.
    */
   public static Changes read(
-      StateView view, KeyRange range, long revisionMax, int burstsMax, RevisionClock clock) {
+      StateView view,
+      KeyRange range,
+      long revisionMin,
+      long revisionMax,
+      int burstsMax,
+      RevisionClock clock) {
     long oldest = Math.max(1, view.state().compactRevision());
-    Bursts deletions = new Bursts(clock::ageMillis);
-    Bursts puts = new Bursts(clock::ageMillis);
-    LargeRevisions large = new LargeRevisions();
+    long first = Math.max(oldest + 1, revisionMin);
+    long last = Math.min(view.state().revision(), revisionMax);
+    long firstOrdered = burstsMax > 1 ? Math.max(first, last + 1 - ORDERED_MAX) : Long.MAX_VALUE;
+    RevisionTimes times = clock.times();
+    Bursts deletions = new Bursts(times::ageMillis);
+    Bursts puts = new Bursts(times::ageMillis);
+    LargeRevisions largeDeletions = new LargeRevisions();
+    LargeRevisions largePuts = new LargeRevisions();
+    BitSet deleting = new BitSet();
+    BitSet putting = new BitSet();
     for (IndexCursor all = view.keys().scan(range, IndexReader.LATEST); all.nextRow(); ) {
       all.forEachChange((revision, isDeletion) -> {
-        if (isDeletion && revision > oldest && revision <= revisionMax) {
-          large.add(revision);
+        if (revision >= first && revision <= last) {
+          (isDeletion ? largeDeletions : largePuts).add(revision);
+          if (revision >= firstOrdered) {
+            (isDeletion ? deleting : putting).set((int) (revision - firstOrdered));
+          }
         }
       });
     }
-    large.announceTo(deletions);
+    largeDeletions.announceTo(deletions);
+    largePuts.announceTo(puts);
+    deleting.stream().forEach(offset -> deletions.expect(firstOrdered + offset, 1));
+    putting.stream().forEach(offset -> puts.expect(firstOrdered + offset, 1));
     IndexCursor rows = view.keys().scan(range, IndexReader.LATEST);
     Supplier<Bytes> key = () -> FootprintReader.truncated(rows.key());
     while (rows.nextRow()) {
       rows.forEachChange((revision, isDeletion) -> {
-        if (revision > oldest && revision <= revisionMax) {
+        if (revision >= first && revision <= last) {
           (isDeletion ? deletions : puts).add(revision, key);
         }
       });

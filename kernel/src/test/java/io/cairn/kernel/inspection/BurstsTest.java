@@ -6,9 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cairn.spi.store.Bytes;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class BurstsTest {
   /** The index yields the lock's 50,000 deletions before any key of the accident. */
@@ -36,6 +40,55 @@ final class BurstsTest {
     assertThat(rows(new Bursts(revision -> 3_000_000 - revision), revisions))
         .hasSize(10)
         .contains("503000-505995: 300");
+  }
+
+  /** The longest routine does not fit in memory. */
+  @ParameterizedTest
+  @CsvSource({"50, 500, 200, 5", "600, 500, 8, 15", "30000, 200, 200, 2", "50, 1000, 9000, 50"})
+  void loopAmidSteadyRoutineIsTheMostSuddenRow(
+      int routine, int routineMillis, int loop, int loopMillis) {
+    Bursts bursts = paced(routine, routineMillis, loop - 1, loopMillis, routine, routineMillis);
+
+    assertThat(
+            Collections.max(bursts.list(10), Comparator.comparingDouble(Changes.Burst::suddenness)))
+        .extracting(Changes.Burst::firstRevision, Changes.Burst::changes)
+        .containsExactly((long) routine, (long) loop);
+  }
+
+  @Test
+  void neitherAStallNorASmallChangeOfRateDividesALoop() {
+    assertThat(paced(100, 2, 2, 1400).list(10)).hasSize(1);
+    assertThat(paced(100, 2, 3, 1400).list(10)).hasSize(2);
+    assertThat(paced(100, 2, 30, 150, 100, 2).list(10)).hasSize(1);
+    assertThat(paced(100, 2, 40, 150, 100, 2).list(10)).hasSize(3);
+    assertThat(paced(50, 1000, 30, 120, 100, 2).list(10))
+        .map(Changes.Burst::changes)
+        .containsExactly(131L, 49L);
+    assertThat(paced(100, 100, 100, 250).list(10)).hasSize(1);
+    assertThat(paced(5, 10).list(10)).hasSize(1);
+  }
+
+  @Test
+  void singleBurstHasTwoPartsAroundItsLongestPause() {
+    assertThat(paced(10, 2, 1, 300, 20, 2).listParts(6))
+        .map(Changes.Burst::changes)
+        .containsExactly(21L, 10L);
+  }
+
+  /** Takes pairs of a number of revisions and the milliseconds before each. */
+  private static Bursts paced(int... pairs) {
+    List<Long> ages = new ArrayList<>(List.of(1L << 40));
+    for (int i = 0; i < pairs.length; i += 2) {
+      for (int left = pairs[i]; left > 0; left--) {
+        ages.add(ages.getLast() - pairs[i + 1]);
+      }
+    }
+    Bursts bursts = new Bursts(revision -> ages.get((int) revision));
+    List<Long> revisions = new ArrayList<>(LongStream.range(1, ages.size()).boxed().toList());
+    revisions.forEach(revision -> bursts.expect(revision, 1));
+    Collections.shuffle(revisions, new Random(1));
+    revisions.forEach(revision -> bursts.add(revision, () -> Bytes.EMPTY));
+    return bursts;
   }
 
   private static List<String> rows(Bursts bursts, List<Long> revisions) {

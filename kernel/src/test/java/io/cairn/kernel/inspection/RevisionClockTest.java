@@ -29,20 +29,40 @@ final class RevisionClockTest {
     assertThat(LongStream.of(12_001, 12_000, 6900, 6000, 2001, 0).map(clock::revisionAt))
         .containsExactly(RevisionClock.UNKNOWN, 10L, 10L, 13L, 13L, 14L);
     assertThat(LongStream.rangeClosed(10, 15).map(clock::ageMillis))
-        .containsExactly(RevisionClock.UNKNOWN, 7000L, 7000L, 7000L, 2000L, RevisionClock.UNKNOWN);
+        .containsExactly(RevisionClock.UNKNOWN, 7000L, 6500L, 6500L, 2000L, RevisionClock.UNKNOWN);
   }
 
   @Test
   void forgottenTimesAreUnknown() {
-    for (int second = 0; second <= RevisionClock.SECONDS_MAX; second++) {
+    for (int second = 0; second <= RevisionClock.TICKS_MAX; second++) {
       clock.reached(11 + second);
       time.passMillis(1000);
     }
 
     assertThat(clock.ageMillis(11)).isEqualTo(RevisionClock.UNKNOWN);
-    assertThat(clock.revisionAt(1000L * RevisionClock.SECONDS_MAX + 1))
+    assertThat(clock.revisionAt(1000L * RevisionClock.TICKS_MAX + 1))
         .isEqualTo(RevisionClock.UNKNOWN);
-    assertThat(clock.revisionAt(1000L * RevisionClock.SECONDS_MAX)).isEqualTo(11);
+    assertThat(clock.revisionAt(1000L * RevisionClock.TICKS_MAX)).isEqualTo(11);
+  }
+
+  @Test
+  void steadyLoadIsOneBurstAcrossBothPrecisions() {
+    assertThat(clock.times().ageMillis(10)).isEqualTo(RevisionClock.UNKNOWN);
+    int last = 10 + RevisionClock.TICKS_MAX + 1003;
+    for (int revision = 11; revision <= last; revision++) {
+      time.passMillis(100);
+      clock.reached(revision);
+    }
+    RevisionTimes times = clock.times();
+    Bursts bursts = new Bursts(times::ageMillis);
+
+    for (int revision = 11; revision <= last; revision++) {
+      assertThat(times.ageMillis(revision)).isEqualTo(100L * (last - revision));
+      bursts.add(revision, () -> Bytes.EMPTY);
+    }
+
+    assertThat(bursts.list(10)).hasSize(1);
+    assertThat(clock.ageMillis(15)).isEqualTo(times.ageMillis(11));
   }
 
   @Test

@@ -94,7 +94,7 @@ final class Inspector {
               case Question.Ages(var revisions) ->
                   CompletableFuture.completedFuture(
                       revisions.stream().mapToLong(clock::ageMillis).toArray());
-              case Question.Usage _, Question.History _, Question.Age _ ->
+              case Question.Usage _, Question.History _, Question.Age _, Question.Times _ ->
                   StoreFutures.refused(new Reason.PermissionDenied());
             });
   }
@@ -121,6 +121,7 @@ final class Inspector {
       case Question.Age(long revision) ->
           CompletableFuture.completedFuture(clock.ageMillis(revision));
       case Question.Ages(var revisions) -> agesOf(revisions);
+      case Question.Times _ -> CompletableFuture.completedFuture(clock.times());
       // A member that was catching up at the time knows too low a revision.
       case Question.Revision _ ->
           askAll(
@@ -147,7 +148,9 @@ final class Inspector {
                     caller,
                     history.range(),
                     false,
-                    view -> Changes.read(view, history.range(), until, history.limit(), clock)))
+                    view ->
+                        Changes.read(
+                            view, history.range(), history.from(), until, history.limit(), clock)))
         .thenCompose(changes -> agesOf(changes.bounds()).thenApply(changes::withAges));
   }
 

@@ -134,7 +134,7 @@ final class SickMemberIT {
 
     try (CairnClient client = CairnClient.builder().endpoints(late.endpoint()).connect()) {
       long ageMillis = Duration.ofNanos(System.nanoTime() - writtenNanos).toMillis();
-      var question = new Question.History(KeyRange.single(Bytes.utf8("missed")), 0, 1);
+      var question = new Question.History(KeyRange.single(Bytes.utf8("missed")), 0, 0, 1);
       Bytes response =
           client
               .store()

@@ -58,6 +58,29 @@ final class ConsoleUndoIT extends UndoRules {
   }
 
   @Override
+  String previewRowOfPuts(long revision) throws Exception {
+    open();
+    var _ =
+        browser.run(
+            "[...document.querySelectorAll('tr')].find((row) => row.cells[1].innerText === '"
+                + revision
+                + "').querySelector('button').click()");
+    return await("Preview:");
+  }
+
+  @Override
+  String widen(boolean isEarlier) throws Exception {
+    browser.click("button", isEarlier ? "Widen from here" : "Widen to here");
+    return await("Preview:");
+  }
+
+  @Override
+  String narrow() throws Exception {
+    browser.click("button", "Narrow to this");
+    return await("Preview:");
+  }
+
+  @Override
   String write() throws Exception {
     var _ = browser.run("document.querySelector('.panel button.main').click()");
     return await("Undo this");

@@ -66,7 +66,7 @@ final class IncidentIT {
     store.put("/a/changed", "new");
     store.put("/a/new", "new");
 
-    assertThat(run("undo /a/")).containsPattern("250 +--rev " + before + " ");
+    assertThat(run("undo /a/")).containsPattern("250 +--deleted " + (before + 1) + " ");
     String apply = nextCommand(run("undo /a/ --rev " + before));
     store.put("/a/7", "later");
     store.delete("/a/changed");

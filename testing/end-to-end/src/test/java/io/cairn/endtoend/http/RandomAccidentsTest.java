@@ -10,10 +10,15 @@ import io.cairn.distribution.standard.StandardDistribution;
 import io.cairn.spi.store.Refusal;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -24,12 +29,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * An accident happens amid routine changes. An operator follows only the output of {@code cairnutl
- * undo}, meets a rate limit, and may be interrupted. A model says what must exist afterwards.
+ * An accident of one request or of many happens amid routine changes. An operator follows only the
+ * output of {@code cairnutl undo}, meets a rate limit, and may be interrupted. A model says what
+ * must exist afterwards.
  */
 @Tag("slow")
 final class RandomAccidentsTest {
-  private static final int ACCIDENTS = 4;
+  private static final int ACCIDENTS = 6;
+
+  private record Deletion(long revision, String value, boolean isAccident) {}
 
   private final WriteFaults faults = new WriteFaults();
   private final Random random = new Random(0);
@@ -37,8 +45,11 @@ final class RandomAccidentsTest {
   /** The keys that exist apart from the undo. */
   private final Map<String, String> live = new TreeMap<>();
 
-  /** The keys of the accident that must return. */
+  /** The keys that the undo must restore. */
   private final Map<String, String> lost = new TreeMap<>();
+
+  /** The last deletion of each key that is absent and could return. */
+  private final Map<String, Deletion> deleted = new TreeMap<>();
 
   private final Map<String, Lease> sessions = new TreeMap<>();
 
@@ -61,13 +72,13 @@ final class RandomAccidentsTest {
 
   @ParameterizedTest(name = "-Dcairn.seed={0}")
   @MethodSource("io.cairn.conformancetests.Seeds#ofThisRun")
-  void exactlyTheKeysOfTheAccidentReturn(long seed) {
+  void resultIsExactOrThePreviewHasNamedEachDifference(long seed) {
     random.setSeed(seed);
     for (int i = 0; i < ACCIDENTS; i++) {
       prefix = "/" + i + "/";
-      causeAccident();
+      prepare();
 
-      UndoRun preview = list().follow("To preview").succeeded();
+      UndoRun preview = i % 2 == 0 ? previewOneRequest() : previewLoop();
       routine(10);
       UndoRun written = finish(preview);
 
@@ -82,11 +93,14 @@ final class RandomAccidentsTest {
     }
   }
 
-  private void causeAccident() {
-    Stream.of(live, lost, sessions).forEach(Map::clear);
+  private void prepare() {
+    Stream.of(live, lost, deleted, sessions).forEach(Map::clear);
     IntStream.range(0, 60).forEach(i -> put(prefix + "app/" + i));
     IntStream.range(0, 20).forEach(i -> put(prefix + "tokens/" + i));
     routine(100 + random.nextInt(200));
+  }
+
+  private UndoRun previewOneRequest() {
     String victim = prefix + (random.nextBoolean() ? "app/" : "");
     try (var _ = store.lock(prefix + "app/mutex", Duration.ofHours(1))) {
       store.delete(Keys.prefix(victim));
@@ -95,6 +109,64 @@ final class RandomAccidentsTest {
     lost.keySet().removeIf(key -> !key.startsWith(victim));
     live.keySet().removeAll(lost.keySet());
     routine(random.nextInt(60));
+    return list().follow("To preview").succeeded();
+  }
+
+  /** The first offer depends on the machine's speed, and the assertions hold for any. */
+  private UndoRun previewLoop() {
+    List<String> victims = new ArrayList<>(live.keySet());
+    Collections.shuffle(victims, random);
+    int compactsAt = random.nextBoolean() ? random.nextInt(15) : -1;
+    long compacted = 0;
+    for (int i = 0; i < victims.size(); i++) {
+      delete(victims.get(i), true);
+      routine(random.nextInt(4) / 3);
+      if (i == compactsAt) {
+        compacted = store.put("/elsewhere", "");
+        store.compact(compacted);
+      }
+    }
+    routine(random.nextInt(60));
+    UndoRun preview = list().follow("To preview", "--limit 1000").succeeded();
+    if (random.nextBoolean() && preview.output().contains("Narrower")) {
+      preview = preview.follow("Narrower").succeeded();
+    }
+    return widened(preview, compacted);
+  }
+
+  /** Widens a selection while the preview names a key of the accident outside it. */
+  private UndoRun widened(UndoRun preview, long compacted) {
+    String text = preview.output();
+    Matcher span = Pattern.compile("deletions at (\\d+)(?:-(\\d+))?").matcher(text);
+    assertThat(span.find()).as("%s", text).isTrue();
+    long first = Long.parseLong(span.group(1));
+    long last = span.group(2) == null ? first : Long.parseLong(span.group(2));
+    List<String> sides = new ArrayList<>();
+    lost.clear();
+    deleted.forEach((key, deletion) -> {
+      long revision = deletion.revision();
+      if (revision <= compacted) {
+        assertThat(text).contains("may lack the beginning");
+      } else if (revision >= first && revision <= last) {
+        lost.put(key, deletion.value());
+      } else if (deletion.isAccident()) {
+        assertThat(keysUnder("Not restored|changed since", text)).as("%s", text).contains(key);
+        sides.add(revision < first ? "before" : "after");
+      }
+    });
+    assertThat(keysUnder("to restore", text)).containsExactlyElementsOf(lost.keySet());
+    return sides.isEmpty()
+        ? preview
+        : widened(preview.follow("Wider.*" + sides.getFirst()).succeeded(), compacted);
+  }
+
+  private static List<String> keysUnder(String heading, String text) {
+    return Pattern.compile("(?:" + heading + ").*\n((?:  /.*\n)+)")
+        .matcher(text)
+        .results()
+        .flatMap(section -> section.group(1).lines())
+        .map(line -> line.strip().split(" ", 2)[0])
+        .toList();
   }
 
   private UndoRun list() {
@@ -149,10 +221,10 @@ final class RandomAccidentsTest {
         case 0 -> {
           put(prefix + "lock");
           put(key);
-          delete(prefix + "lock");
+          delete(prefix + "lock", false);
         }
         case 1 -> store.lock(prefix + "app/mutex", Duration.ofHours(1)).close();
-        case 2 -> delete(key);
+        case 2 -> delete(key, false);
         case 3 -> beginOrEndSession(prefix + "app/session-" + random.nextInt(8));
         default -> put(key);
       }
@@ -169,6 +241,7 @@ final class RandomAccidentsTest {
       live.put(key, "present");
     } else {
       lease.close();
+      deleted.remove(key);
       live.remove(key);
       lost.remove(key);
     }
@@ -178,12 +251,16 @@ final class RandomAccidentsTest {
     String value = Long.toString(random.nextLong());
     store.put(key, value);
     live.put(key, value);
+    deleted.remove(key);
     lost.remove(key);
   }
 
-  private void delete(String key) {
+  private void delete(String key, boolean isAccident) {
+    String value = live.remove(key);
     if (store.delete(key)) {
-      live.remove(key);
+      if (value != null) {
+        deleted.put(key, new Deletion(store.list(Keys.prefix(key)).revision(), value, isAccident));
+      }
       lost.remove(key);
     }
   }

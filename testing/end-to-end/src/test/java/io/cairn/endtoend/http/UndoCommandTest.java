@@ -59,6 +59,64 @@ final class UndoCommandTest extends UndoRules {
     assertThat(keys()).isEmpty();
   }
 
+  @Test
+  void reversalNeverChangesItsRecord() throws Exception {
+    put("x", "key");
+    Path record = directory.resolve("copied");
+    UndoRun written = undo("--deleted " + delete("") + " --apply --record " + record).succeeded();
+    String copied = Files.readString(record).replace("\n", "\r\n").strip();
+
+    Files.writeString(record, "");
+    assertThat(written.follow("taking back").output()).contains("Error", "empty");
+    assertThat(record).isEmptyFile();
+    Files.writeString(record, copied);
+    written.follow("taking back").follow("To write").succeeded();
+
+    assertThat(Files.readString(record)).isEqualTo(copied);
+    assertThat(keys()).isEmpty();
+  }
+
+  @Test
+  void compactedRowOfPutsIsRevertedFromABackupAndReversed() {
+    overwriteFlags();
+    Map<String, String> damaged = keys();
+    Path backup = directory.resolve("puts.db");
+    UndoRun.of(server, directory, "snapshot save " + backup).succeeded();
+    store.compact(store.put("/elsewhere", ""));
+
+    UndoRun written = undo("--list --backup " + backup).follow("To revert").follow("To write");
+
+    assertOnlyTheFlagsAreReverted();
+    written.succeeded().follow("taking back").follow("To write").succeeded();
+    assertThat(keys()).isEqualTo(damaged);
+  }
+
+  @Test
+  void jsonHasTheSurroundings() {
+    put("x", "a", "b");
+    long early = delete("a");
+
+    assertThat(undo("-w json --deleted " + delete("b")).succeeded().output())
+        .contains("\"before\":[{\"first_revision\":" + early, "\"deleted_earlier\":{\"count\":1");
+  }
+
+  @Override
+  String previewRowOfPuts(long revision) {
+    UndoRun list = undo("");
+    assertThat(list.output()).contains("20  --rev %d --until %d".formatted(revision - 1, revision));
+    return see(list.follow("To revert"));
+  }
+
+  @Override
+  String widen(boolean isEarlier) {
+    return see(runs.getLast().follow(isEarlier ? "Wider.*before" : "Wider.*after"));
+  }
+
+  @Override
+  String narrow() {
+    return see(runs.getLast().follow("Narrower"));
+  }
+
   @Override
   String previewDeletions(String revisions, String namespace) {
     return see(

@@ -8,9 +8,15 @@ import io.cairn.client.Entry;
 import io.cairn.client.Keys;
 import io.cairn.client.Lease;
 import io.cairn.distribution.standard.StandardDistribution;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.Operation;
+import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.Refusal;
+import io.cairn.spi.store.TxnRequest;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -48,6 +54,12 @@ abstract class UndoRules {
   abstract String previewDeletions(String revisions, String namespace) throws Exception;
 
   abstract String previewState(long revision, boolean isExact) throws Exception;
+
+  abstract String previewRowOfPuts(long revision) throws Exception;
+
+  abstract String widen(boolean isEarlier) throws Exception;
+
+  abstract String narrow() throws Exception;
 
   abstract String write() throws Exception;
 
@@ -87,10 +99,80 @@ abstract class UndoRules {
     delete("later");
 
     assertThat(previewDeletions(first + "-" + last, ""))
-        .contains("to restore: 3", "changed since: 2", "after these revisions: 1");
+        .contains("to restore: 3", "changed since: 2", "after these revisions: 1")
+        .containsPattern("may be routine: 1\\s+" + prefix + "c");
     write();
 
     assertThat(keys()).isEqualTo(Map.of("a", "old", "b", "new", "c", "new", "back", "new"));
+  }
+
+  @Test
+  void previewCountsWhatLiesOutsideAndMovesEitherEdge() throws Exception {
+    fill();
+    put("x", "early", "late");
+    long early = delete("early");
+    long accident = delete("routes/");
+    long late = delete("late");
+
+    assertThat(previewDeletions(Long.toString(accident), ""))
+        .contains("40 selected", "1 shortly before, 1 shortly after")
+        .containsPattern("before these revisions: 1\\s+" + prefix + "early\\s+at " + early)
+        .containsPattern("after these revisions: 1\\s+" + prefix + "late\\s+at " + late);
+    assertThat(widen(false)).contains("to restore: 41", "1 shortly before, 0 shortly after");
+    assertThat(narrow()).contains("to restore: 40");
+    assertThat(widen(true)).contains("to restore: 41", "0 shortly before, 1 shortly after");
+    assertThat(store.list(Keys.prefix(prefix)).revision()).isEqualTo(late);
+    write();
+
+    assertThat(keys()).hasSize(41).containsKey("early");
+  }
+
+  @Test
+  void previewSaysThatACompactionMayHaveCutTheChange() throws Exception {
+    put("x", "a", "b");
+    store.compact(delete("a"));
+
+    assertThat(previewAccident()).contains("may lack the beginning", "--archive-url", "--backup");
+  }
+
+  @Test
+  void rowOfPutsIsRevertedWithoutLaterChanges() throws Exception {
+    long accident = overwriteFlags();
+
+    assertThat(previewRowOfPuts(accident))
+        .contains("to revert: 19", "changed since: 1", "20 selected", "3 shortly after");
+    write();
+
+    assertOnlyTheFlagsAreReverted();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void objectReturnsAsItWasBeforeTheMarkOfItsNamespace(boolean selectsTheMark) throws Exception {
+    String failed = JSON.formatted(",\"generation\":2");
+    put(ALIVE, "namespaces/shop", "jobs/shop/a", "jobs/other/a");
+    long mark = put(TERMINATING, "namespaces/shop");
+    put(failed, "jobs/shop/a", "jobs/shop/a", "jobs/other/a");
+    put(TERMINATING, "namespaces/shop");
+    long last = delete("jobs/");
+    delete("namespaces/");
+
+    previewDeletions((selectsTheMark ? mark : last) + "-" + last, "");
+    write();
+
+    assertThat(keys()).isEqualTo(Map.of("jobs/shop/a", ALIVE, "jobs/other/a", failed));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/", "/registry", "/registry/secrets/", "/registry/secrets/shop/"})
+  void namespaceIsFoundWithAShorterOrLongerPrefix(String given) throws Exception {
+    prefix = "/registry/";
+    put("x", "secrets/shop/a", "secrets/other/shop");
+    long accident = delete("");
+    prefix = given;
+
+    assertThat(previewDeletions(Long.toString(accident), "shop"))
+        .containsPattern("to restore: 1\\s+/registry/secrets/shop/a");
   }
 
   @Test
@@ -162,6 +244,19 @@ abstract class UndoRules {
         .containsOnlyKeys("json", "protobuf", "secret", "stuck")
         .containsEntry("json", ALIVE)
         .containsEntry("protobuf", ALIVE_PROTOBUF);
+  }
+
+  @Test
+  void helmReleaseReturnsAsItWasBeforeItsUninstallation() throws Exception {
+    String release = "secrets/shop/sh.helm.release.v1.shop.v1";
+    String marked = "k8s\0\022\032\012\030\132\026\012\006status\022\014uninstalling";
+    put(ALIVE_PROTOBUF, release, "secrets/shop/other");
+    put(marked, release, "secrets/shop/other");
+
+    previewAccident();
+    write();
+
+    assertThat(keys()).isEqualTo(Map.of(release, ALIVE_PROTOBUF, "secrets/shop/other", marked));
   }
 
   @Test
@@ -249,6 +344,37 @@ abstract class UndoRules {
     write();
 
     assertThat(keys()).containsOnlyKeys("routes/0", "routes/9");
+  }
+
+  /** Returns the revision of the accident, which three intended changes follow. */
+  final long overwriteFlags() {
+    String[] flags = IntStream.range(0, 20).mapToObj(i -> "flag" + i).toArray(String[]::new);
+    put("good", flags);
+    long before = put("leaked", "password", "token");
+    List<Operation> puts =
+        Stream.of(flags)
+            .<Operation>map(flag ->
+                new PutRequest(
+                    Bytes.utf8(prefix + flag), Bytes.utf8("bad"), 0, false, false, false))
+            .toList();
+    var _ =
+        store
+            .store()
+            .kv()
+            .txn(Caller.LOCAL, new TxnRequest(List.of(), puts, List.of()))
+            .toCompletableFuture()
+            .join();
+    put("newer", "password", "flag0");
+    delete("token");
+    return before + 1;
+  }
+
+  final void assertOnlyTheFlagsAreReverted() {
+    assertThat(keys())
+        .hasSize(21)
+        .containsEntry("password", "newer")
+        .containsEntry("flag0", "newer")
+        .doesNotContainValue("bad");
   }
 
   final long put(String value, String... keys) {

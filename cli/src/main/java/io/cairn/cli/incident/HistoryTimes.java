@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli.incident;
+
+import io.cairn.kernel.inspection.RevisionTimes;
+import io.cairn.spi.environment.OnLane;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.NavigableMap;
+import java.util.Queue;
+import java.util.TreeMap;
+
+/**
+ * The ages of the changes in a history. A member knows them beforehand; an archive tells them after
+ * each change.
+ */
+@OnLane("caller")
+final class HistoryTimes {
+  private static final int TIMES_MAX = 1 << 18;
+
+  /** Older times are kept only to the second. */
+  private static final int FINE_MAX = 1 << 15;
+
+  private final RevisionTimes ofMember;
+  private final long nowMillis = System.currentTimeMillis();
+
+  /** Each time, by the first revision with a change that it applies to. */
+  private final NavigableMap<Long, Long> told = new TreeMap<>();
+
+  private final Queue<Long> fine = new ArrayDeque<>();
+  private long firstUndated;
+
+  HistoryTimes(RevisionTimes ofMember) {
+    this.ofMember = ofMember;
+  }
+
+  /** The moment to which the ages refer. */
+  Instant now() {
+    return Instant.ofEpochMilli(nowMillis);
+  }
+
+  void changed(long revision) {
+    firstUndated = firstUndated == 0 ? revision : firstUndated;
+  }
+
+  void reached(long millis) {
+    if (firstUndated == 0) {
+      return;
+    }
+    if (!told.isEmpty() && told.lastEntry().getValue() / 1000 == millis / 1000) {
+      fine.add(firstUndated);
+    }
+    told.put(firstUndated, millis);
+    firstUndated = 0;
+    if (fine.size() > FINE_MAX) {
+      told.remove(fine.remove());
+    }
+    if (told.size() > TIMES_MAX) {
+      told.pollFirstEntry();
+    }
+  }
+
+  long ageMillis(long revision) {
+    var time = told.floorEntry(revision);
+    return time == null ? ofMember.ageMillis(revision) : Math.max(0, nowMillis - time.getValue());
+  }
+}

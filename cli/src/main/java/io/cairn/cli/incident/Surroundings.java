@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli.incident;
+
+import io.cairn.kernel.inspection.Changes.Burst;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The changes in and around the selected revisions, oldest first. No rule can tell where an
+ * accident begins, so the operator must see both edges.
+ *
+ * @param cutAt the revision at which the history begins, if that is shortly before the selection;
+ *     otherwise 0
+ */
+record Surroundings(
+    Span selection, List<Burst> before, List<Burst> selected, List<Burst> after, long cutAt) {
+  /** The selection with the row before it. */
+  Optional<Span> earlier() {
+    return before.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Span(before.getLast().firstRevision(), selection.last()));
+  }
+
+  /** The selection with the row after it. */
+  Optional<Span> later() {
+    return after.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Span(selection.first(), after.getFirst().lastRevision()));
+  }
+
+  /** The most sudden part of the selection. */
+  Optional<Burst> core() {
+    return selected.size() < 2
+        ? Optional.empty()
+        : selected.stream().max(Comparator.comparingDouble(Burst::suddenness));
+  }
+}
