@@ -95,6 +95,7 @@ class Fault(NamedTuple):
 FAULTS = {
     "follower-short-cut": Fault(FOLLOWER, 2.5, lambda c, m: c.cut_off([m])),
     "leader-short-cut": Fault(LEADER, 2.5, lambda c, m: c.cut_off([m])),
+    "leader-medium-cut": Fault(LEADER, 4.5, lambda c, m: c.cut_off([m])),  # It outlasts an election, but not a request.
     "leader-cut": Fault(LEADER, 20, lambda c, m: c.cut_off([m])),
     "leader-disk-stall": Fault(LEADER, 20, lambda c, m: c.disks_take([m], FOREVER)),
     "short-no-majority": Fault(FOLLOWER, 8, lambda c, m: c.cut_off(c.members), False),
@@ -153,7 +154,7 @@ class Episode:
             self.writer.order("put", f"{self.prefix}/watched/busy", 1, "x")
 
     def count_attempts(self) -> collections.Counter[tuple[int, str]]:
-        pattern = r'(?m)^grpc_server_started_total\{.*grpc_method="(\w+)".* (\S+)$'
+        pattern = r'(?m)^grpc_server_started_total\{.*grpc_method="(\w+)",grpc_service="(?!grpc).* (\S+)$'  # The health service has a Watch too.
         return collections.Counter({(m, method): int(float(count)) for m in self.c.members
                                     for method, count in re.findall(pattern, self.c.request(m, "GET", "/metrics", seconds=60))})
 
