@@ -3,12 +3,14 @@ package io.cairn.conformancetests.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.cairn.conformancetests.report.BrokenRule;
 import io.cairn.conformancetests.report.RuleExplainer;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.archive.ObjectStore;
 import io.cairn.spi.store.Bytes;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -20,6 +22,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -287,6 +290,28 @@ public abstract class ArchiveConformance {
             .as("the names that a visitor gets until it declines")
             .isEqualTo(limit);
       }
+
+      // The wait is bounded, because a store may hold a lock while it lists.
+      FutureTask<Boolean> deletion =
+          new FutureTask<>(() -> {
+            store.delete(names.getFirst());
+            return true;
+          });
+      List<String> missing = new ArrayList<>(names);
+      store.list(
+          "a/",
+          "",
+          name -> {
+            if (missing.remove(name) && name.equals(names.getFirst())) {
+              Uninterruptibles.joinUninterruptibly(
+                  Thread.ofPlatform().start(deletion), Duration.ofSeconds(1));
+            }
+            return true;
+          });
+      assertThat(missing)
+          .as("the names that a long listing omits if its first object is deleted meanwhile")
+          .isEmpty();
+      var _ = deletion.get();
     }
   }
 
@@ -303,7 +328,11 @@ public abstract class ArchiveConformance {
       store.delete("b/1");
       store.delete("c/1");
 
-      assertThat(list(store, "", "")).containsExactly("a/10");
+      assertThat(list(store, "", ""))
+          .as(
+              "the names after the puts of a/1, a/10 and b/1, and the deletions of a/1, b/1 and"
+                  + " c/1")
+          .containsExactly("a/10");
     }
 
     @Test

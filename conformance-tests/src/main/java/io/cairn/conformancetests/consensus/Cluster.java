@@ -11,10 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 /**
- * A simulated cluster whose members have the IDs 1 to n. Each cluster has its own virtual clock,
- * disks and network.
+ * A simulated cluster whose members usually have the IDs 1 to n. Each cluster has its own virtual
+ * clock, disks and network.
  */
 final class Cluster {
   static final int HEARTBEAT_MILLIS = 100;
@@ -32,22 +33,30 @@ final class Cluster {
   private final VirtualNetwork network;
   private final Ledger ledger = new Ledger();
   private final List<Member> members = new ArrayList<>();
+  private final int waitingBytesMax;
   private int commands;
 
   Cluster(ConsensusFixture fixture, long seed, int size) {
-    this(fixture, seed, size, Member::start);
+    this(
+        fixture, seed, LongStream.rangeClosed(1, size).toArray(), WAITING_BYTES_MAX, Member::start);
   }
 
-  private Cluster(ConsensusFixture fixture, long seed, int size, Consumer<Member> begin) {
+  private Cluster(
+      ConsensusFixture fixture,
+      long seed,
+      long[] ids,
+      int waitingBytesMax,
+      Consumer<Member> begin) {
+    this.waitingBytesMax = waitingBytesMax;
     this.world = new VirtualTime(seed);
     this.network = new VirtualNetwork(world);
     this.fixture = fixture.forCluster(new Outside(world, network));
     this.sharesLog = fixture.capabilities().contains(ConsensusFixture.SHARED_LOG);
     List<ConfigurationChange> founders = new ArrayList<>();
-    for (long id = 1; id <= size; id++) {
+    for (long id : ids) {
       founders.add(new ConfigurationChange(ConfigurationChange.Kind.ADD_VOTER, id, Bytes.EMPTY));
     }
-    for (long id = 1; id <= size; id++) {
+    for (long id : ids) {
       members.add(new Member(this, id, founders));
     }
     members.forEach(begin);
@@ -55,7 +64,17 @@ final class Cluster {
 
   /** Creates one engine without starting it, to show that the fixture works. */
   static void createMember(ConsensusFixture fixture) {
-    var _ = new Cluster(fixture, 0, 1, Member::create);
+    var _ = new Cluster(fixture, 0, new long[] {1}, WAITING_BYTES_MAX, Member::create);
+  }
+
+  /** Starts a cluster as the server does: IDs use all 64 bits, and the largest request fits. */
+  static Cluster withRealSizes(ConsensusFixture fixture, int size) {
+    long[] ids = LongStream.rangeClosed(1, size).map(i -> i * 0x9e37_79b9_7f4a_7c15L).toArray();
+    return new Cluster(fixture, 1, ids, 12 << 20, Member::start);
+  }
+
+  int waitingBytesMax() {
+    return waitingBytesMax;
   }
 
   ConsensusFixture fixture() {

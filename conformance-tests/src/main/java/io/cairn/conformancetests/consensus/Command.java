@@ -4,6 +4,7 @@ package io.cairn.conformancetests.consensus;
 import io.cairn.spi.consensus.DropReason;
 import io.cairn.spi.consensus.Proposal;
 import io.cairn.spi.store.Bytes;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,7 +24,12 @@ final class Command implements Proposal {
   Command(String text, long proposer) {
     this.text = text;
     this.proposer = proposer;
-    this.payload = Bytes.utf8(text);
+    this.payload = Bytes.of(text.getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  /** Each character stands for one byte, so that a payload need not be valid UTF-8. */
+  static String textOf(Bytes payload) {
+    return new String(payload.toByteArray(), StandardCharsets.ISO_8859_1);
   }
 
   String text() {

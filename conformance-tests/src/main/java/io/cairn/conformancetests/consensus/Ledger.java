@@ -51,7 +51,7 @@ final class Ledger {
 
   /** Checks an entry that a member applies (C2, C3). */
   void applied(long member, CommittedEntry entry) {
-    String text = entry.payload().toUtf8();
+    String text = Command.textOf(entry.payload());
     Entry known = history.putIfAbsent(entry.index(), new Entry(entry.term(), text));
     if (known != null && !known.equals(new Entry(entry.term(), text))) {
       breach(
@@ -89,7 +89,7 @@ final class Ledger {
       breach(
           ConsensusRules.C3,
           "%s was applied on member %d with '%s'"
-              .formatted(command, member, entry.payload().toUtf8()));
+              .formatted(command, member, Command.textOf(entry.payload())));
     }
     command.returned(entry.index());
     acknowledged = Math.max(acknowledged, entry.index());

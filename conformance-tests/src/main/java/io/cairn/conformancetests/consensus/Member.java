@@ -118,7 +118,7 @@ final class Member {
         Cluster.ELECTION_MILLIS,
         true,
         Cluster.REQUEST_MILLIS,
-        Cluster.WAITING_BYTES_MAX,
+        cluster.waitingBytesMax(),
         Cluster.WAITING_MAX,
         false,
         0);
@@ -140,7 +140,7 @@ final class Member {
     return propose(text + "x".repeat(Math.max(0, characters - text.length())));
   }
 
-  private Command propose(String text) {
+  Command propose(String text) {
     Command command = cluster.ledger().propose(id, text);
     consensus().propose(command);
     return command;

@@ -125,7 +125,7 @@ final class RecordingMachine implements StateMachine {
             ledger.breach(ConsensusRules.C1, "apply is called without entries");
           }
           for (CommittedEntry entry : List.copyOf(entries)) {
-            take(entry, point.configuration(), entry.payload().toUtf8());
+            take(entry, point.configuration(), Command.textOf(entry.payload()));
           }
         });
   }
@@ -137,7 +137,7 @@ final class RecordingMachine implements StateMachine {
         () -> {
           ledger.changed(entry.index(), change);
           Configuration next = acceptsChanges ? changed(change) : point.configuration();
-          take(entry, next, entry.payload().toUtf8());
+          take(entry, next, Command.textOf(entry.payload()));
         });
     return acceptsChanges;
   }

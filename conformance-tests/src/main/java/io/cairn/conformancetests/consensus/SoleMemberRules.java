@@ -3,6 +3,7 @@ package io.cairn.conformancetests.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.conformancetests.report.Remark;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.ConfigurationChange;
@@ -11,6 +12,7 @@ import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.consensus.ConsensusStatus;
 import io.cairn.spi.consensus.DropReason;
+import io.cairn.spi.store.Bytes;
 import io.cairn.virtualtime.VirtualDisk;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -20,6 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
 
 /** The tests that need only one member, so that an engine without replication gets them too. */
 abstract class SoleMemberRules extends ProposalRules {
@@ -83,6 +86,44 @@ abstract class SoleMemberRules extends ProposalRules {
           .extracting(ConfigurationChange::kind)
           .containsExactly(Kind.ADD_VOTER, Kind.UPDATE);
       assertThat(member.machine().point().configuration().voters()).containsExactly(member.id());
+    }
+
+    /** An engine that replicates also sends these entries to two other members. */
+    @Test
+    @TestsRule(ConsensusRules.C1)
+    void entriesOfAnySizeAndContentAreReplayed(TestReporter reporter) {
+      boolean replicates = fixture().capabilities().contains(ConsensusFixture.REPLICATION);
+      Cluster real = Cluster.withRealSizes(fixture(), replicates ? 3 : 1);
+      Random random = new Random(1);
+      assertThat(real.tells(real.leader())).as("a leader among IDs of 64 bits").isTrue();
+      for (int length : List.of(128, 256, 4096, 1 << 15, 1 << 16, 3 << 19, 1)) {
+        byte[] payload = new byte[length];
+        random.nextBytes(payload);
+        payload[length - 1] = 0;
+        Command command = real.members().getLast().propose(Command.textOf(Bytes.of(payload)));
+        assertThat(
+                real.converges()
+                    && (command.isApplied() || (length > 4096 && command.isDroppedForGood())))
+            .as("a command of %d random bytes is applied", length)
+            .isTrue();
+        if (!command.isApplied()) {
+          Remark.CAVEAT.publish(
+              reporter, "the fixture's engine refuses commands of " + length + " bytes");
+        }
+      }
+      List<String> before = real.ledger().texts();
+
+      real.members().forEach(Member::cutPower);
+      real.members().forEach(Member::start);
+      real.world().passMillis(4L * Cluster.REQUEST_MILLIS);
+
+      for (Member each : real.members()) {
+        assertThat(each.machine().applied())
+            .extracting(String::length)
+            .as("the lengths of the commands that are replayed after a power cut")
+            .isEqualTo(before.stream().map(String::length).toList());
+      }
+      assertThat(real.ledger().breaches()).isEmpty();
     }
 
     @Test

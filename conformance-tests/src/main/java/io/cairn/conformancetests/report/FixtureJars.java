@@ -1,17 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.report;
 
+import io.cairn.conformancetests.internal.Scratch;
 import io.cairn.conformancetests.internal.UsedOptions;
+import java.io.File;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.net.URLClassLoader;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
@@ -53,7 +60,9 @@ public final class FixtureJars {
       throw new CannotRunException("no class '%s' in %s".formatted(name, options.list(JAR)), e);
     } catch (InvocationTargetException e) {
       throw cannotCreate(name, Objects.requireNonNullElse(e.getCause(), e));
-    } catch (ReflectiveOperationException | ClassCastException | LinkageError e) {
+    } catch (LinkageError e) {
+      throw cannotCreate(name, e);
+    } catch (ReflectiveOperationException | ClassCastException e) {
       throw new CannotRunException(
           "'%s' is not a %s or a test class that returns one, with a no-argument constructor: %s"
               .formatted(name, type.getSimpleName(), e),
@@ -89,15 +98,38 @@ public final class FixtureJars {
 
   /** A subclass of a suite serves too, so that a project needs no second class for the command. */
   private static <T> T create(Class<?> named, Class<T> type) throws ReflectiveOperationException {
-    Constructor<?> constructor = named.getDeclaredConstructor();
-    constructor.setAccessible(true);
-    Object instance = constructor.newInstance();
+    Object instance = instantiate(named);
     Optional<Method> fixture = ReflectionSupport.findMethod(named, "fixture");
     if (type.isInstance(instance) || fixture.isEmpty()) {
       return type.cast(instance);
     }
     fixture.get().setAccessible(true);
     return type.cast(fixture.get().invoke(instance));
+  }
+
+  /** Creates an instance, and supplies its temporary directories as JUnit would. */
+  private static Object instantiate(Class<?> named) throws ReflectiveOperationException {
+    Constructor<?> constructor =
+        Stream.of(named.getDeclaredConstructors())
+            .filter(each ->
+                Stream.of(each.getParameters())
+                    .allMatch(it -> it.isAnnotationPresent(TempDir.class)))
+            .findFirst()
+            .orElseThrow(() -> new NoSuchMethodException(named.getName() + "()"));
+    constructor.setAccessible(true);
+    Object instance =
+        constructor.newInstance(
+            Stream.of(constructor.getParameterTypes()).map(FixtureJars::newDirectory).toArray());
+    for (Field field : AnnotationSupport.findAnnotatedFields(named, TempDir.class)) {
+      field.setAccessible(true);
+      field.set(instance, newDirectory(field.getType()));
+    }
+    return instance;
+  }
+
+  private static Object newDirectory(Class<?> type) {
+    Path directory = Scratch.create("cairn-fixture");
+    return type == File.class ? directory.toFile() : directory;
   }
 
   private static CannotRunException cannotCreate(String fixture, Throwable cause) {

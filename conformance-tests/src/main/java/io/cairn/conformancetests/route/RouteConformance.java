@@ -4,6 +4,7 @@ package io.cairn.conformancetests.route;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.google.common.collect.ForwardingMap;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.cairn.conformancetests.report.RuleExplainer;
 import io.cairn.conformancetests.report.TestsRule;
@@ -19,8 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -173,10 +176,17 @@ public abstract class RouteConformance {
         all.add(new RouteRequest(odd, valid.parameters(), valid.headers(), valid.body()));
       }
     }
-    for (var parameters : variantsOf(valid.parameters())) {
+    Fields knownParameters = new Fields(valid.parameters());
+    Fields knownHeaders = new Fields(valid.headers());
+    for (ScriptedStore.Script script : ScriptedStore.Script.values()) {
+      RouteRequest observed =
+          new RouteRequest(subpath, knownParameters, knownHeaders, valid.body());
+      var _ = call(route, observed, SENDERS.getFirst(), new ScriptedStore(script, () -> {}));
+    }
+    for (var parameters : variantsOf(knownParameters)) {
       all.add(new RouteRequest(subpath, parameters, valid.headers(), valid.body()));
     }
-    for (var headers : variantsOf(valid.headers())) {
+    for (var headers : variantsOf(knownHeaders)) {
       all.add(new RouteRequest(subpath, valid.parameters(), headers, valid.body()));
     }
     return all;
@@ -191,9 +201,9 @@ public abstract class RouteConformance {
    * Returns copies of {@code fields} in which one field is missing, is repeated or has an odd
    * value.
    */
-  private static List<Map<String, List<String>>> variantsOf(Map<String, List<String>> fields) {
+  private static List<Map<String, List<String>>> variantsOf(Fields fields) {
     List<Map<String, List<String>>> variants = new ArrayList<>();
-    for (String name : fields.keySet()) {
+    for (String name : fields.names) {
       variants.add(new TreeMap<>(fields));
       variants.getLast().remove(name);
       variants.add(new TreeMap<>(fields));
@@ -234,5 +244,32 @@ public abstract class RouteConformance {
       case Route.Http http -> http.handler().handle(request, context);
       case Route.Grpc grpc -> grpc.handler().handle(request.body(), context);
     };
+  }
+
+  /** Notes each name that a handler looks up, because an example may lack the optional ones. */
+  private static final class Fields extends ForwardingMap<String, List<String>> {
+    private final Map<String, List<String>> given;
+    private final Set<String> names;
+
+    Fields(Map<String, List<String>> given) {
+      this.given = given;
+      this.names = new ConcurrentSkipListSet<>(given.keySet());
+    }
+
+    @Override
+    protected Map<String, List<String>> delegate() {
+      return given;
+    }
+
+    @Override
+    public @Nullable List<String> get(@Nullable Object name) {
+      names.add(String.valueOf(name));
+      return super.get(name);
+    }
+
+    @Override
+    public boolean containsKey(@Nullable Object name) {
+      return get(name) != null;
+    }
   }
 }

@@ -3,6 +3,7 @@ package io.cairn.conformancetests.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.cairn.conformancetests.report.Remark;
 import io.cairn.conformancetests.report.TestsRule;
@@ -115,6 +116,41 @@ public abstract class ClientTransportConformance extends TransportSuite {
       assertThat(asked.caller())
           .as("the caller of %s; Caller.LOCAL bypasses access control", asked.request())
           .isNotSameAs(Caller.LOCAL);
+    }
+  }
+
+  @Test
+  @TestsRule(TransportRules.T1)
+  final void keysAndValuesStayAsTheyAre(TestReporter reporter) throws Exception {
+    ClientTransportFixture.Client client = connect(start(transport(), TransportOptions.DEFAULT));
+    for (String text : List.of("aB", "007", "null", "Ab1".repeat(80))) {
+      assertThat(
+              inBackground(() -> {
+                client.put(text, text);
+                return text;
+              }))
+          .succeedsWithin(timeout);
+      assertThat(store.nextAsked().request())
+          .isInstanceOfSatisfying(
+              PutRequest.class,
+              put -> assertThat(List.of(put.key(), put.value())).containsOnly(Bytes.utf8(text)));
+      // The store has another value than was put, as after the write of another client.
+      assertThat(read(client, text, text + "2"))
+          .succeedsWithin(timeout)
+          .isEqualTo(Optional.of(text + "2"));
+      assertThat(store.nextAsked().request())
+          .isInstanceOfSatisfying(
+              RangeRequest.class,
+              range -> assertThat(range.range()).isEqualTo(KeyRange.single(Bytes.utf8(text))));
+    }
+    // Not every protocol can express an empty value.
+    if (catchThrowable(
+            () ->
+                assertThat(read(client, "k", ""))
+                    .succeedsWithin(timeout)
+                    .isEqualTo(Optional.of("")))
+        != null) {
+      Remark.CAVEAT.publish(reporter, "the client cannot read a key whose value is empty");
     }
   }
 
@@ -264,6 +300,14 @@ public abstract class ClientTransportConformance extends TransportSuite {
     ClientTransportFixture.Client client = fixture().connect(address);
     clients.add(client);
     return client;
+  }
+
+  private Future<Optional<String>> read(
+      ClientTransportFixture.Client client, String key, String stored) {
+    store.onRange(_ ->
+        StubStore.done(
+            new RangeResult(StubStore.HEADER, List.of(StubStore.encoded(key, stored)), false, 1)));
+    return inBackground(() -> client.get(key));
   }
 
   private boolean logIn(ClientTransportFixture.Client client, String user) throws Exception {

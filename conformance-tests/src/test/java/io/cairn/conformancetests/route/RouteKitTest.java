@@ -51,6 +51,15 @@ final class RouteKitTest extends WrongPlugins {
   }
 
   @Test
+  void uncheckedParameterThatTheExampleLacksBreaksR2() {
+    assertThat(
+            broken(
+                route((request, _) ->
+                    RouteResponse.text("" + request.parameter("max").map(Long::parseLong)))))
+        .containsExactly("R2");
+  }
+
+  @Test
   void callingAsTheProcessBreaksR3() {
     assertThat(broken(route((_, context) -> list(context, Caller.LOCAL)))).containsExactly("R3");
   }

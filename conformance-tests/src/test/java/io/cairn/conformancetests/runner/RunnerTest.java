@@ -131,8 +131,11 @@ final class RunnerTest {
 
   /** Stands for the test class of a project, which need not be public. */
   private static final class ProjectSuite {
+    @TempDir Path files;
+
     @SuppressWarnings("UnusedMethod") // The kit finds it by reflection.
     TransportFixture fixture() {
+      assertThat(files).isDirectory();
       return new IncompleteFixture();
     }
   }
