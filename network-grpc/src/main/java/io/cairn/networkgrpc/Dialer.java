@@ -70,7 +70,7 @@ final class Dialer {
   }
 
   /** A placeholder that replaces itself with the next handler once the channel is connected. */
-  private static final class WhenConnected extends ChannelInboundHandlerAdapter {
+  private final class WhenConnected extends ChannelInboundHandlerAdapter {
     private final ChannelHandler next;
 
     WhenConnected(ChannelHandler next) {
@@ -80,6 +80,7 @@ final class Dialer {
     @Override
     public void channelActive(ChannelHandlerContext context) {
       TcpKeepAlive.enable(context.channel());
+      Retransmission.hasten(context.channel(), options);
       context.pipeline().replace(this, null, next);
     }
   }

@@ -108,6 +108,7 @@ final class PeerListener {
         listener,
         connection -> {
           loop.track(connection);
+          Retransmission.hasten(connection, options);
           Calls calls = new Calls(connection);
           port.admit(connection, calls::isOfMember);
           return gate.before(port.before(calls::begin), address.security());
