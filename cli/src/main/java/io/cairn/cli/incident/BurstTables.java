@@ -72,7 +72,7 @@ record BurstTables(Report report, Instant now) {
   }
 
   private static String sum(List<Burst> rows) {
-    return number(rows.stream().mapToLong(Burst::changes).sum());
+    return number(Surroundings.count(rows));
   }
 
   private String began(Burst row, DateTimeFormatter format) {

@@ -2,6 +2,7 @@
 package io.cairn.cli.incident;
 
 import io.cairn.kernel.inspection.Changes.Burst;
+import io.cairn.kernel.inspection.RevisionClock;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -34,5 +35,32 @@ record Surroundings(
     return selected.size() < 2
         ? Optional.empty()
         : selected.stream().max(Comparator.comparingDouble(Burst::suddenness));
+  }
+
+  /** Whether the selection has several requests whose rates are unknown. */
+  boolean lacksTimes() {
+    return selection.first() < selection.last()
+        && selected.stream().anyMatch(row -> row.firstAgeMillis() == RevisionClock.UNKNOWN);
+  }
+
+  /** Estimates how many selected changes are routine, from the lower rate on the two sides. */
+  long routineInside() {
+    if (selected.isEmpty()
+        || before.isEmpty()
+        || after.isEmpty()
+        || before.getFirst().firstAgeMillis() == RevisionClock.UNKNOWN) {
+      return 0;
+    }
+    long begin = selected.getFirst().firstAgeMillis();
+    long end = selected.getLast().lastAgeMillis();
+    double perMilli =
+        Math.min(
+            count(before) / (before.getFirst().firstAgeMillis() - begin + 1.0),
+            count(after) / (end - after.getLast().lastAgeMillis() + 1.0));
+    return Math.min(count(selected), Math.round(perMilli * (begin - end)));
+  }
+
+  static long count(List<Burst> rows) {
+    return rows.stream().mapToLong(Burst::changes).sum();
   }
 }

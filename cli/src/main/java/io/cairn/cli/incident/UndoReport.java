@@ -239,9 +239,25 @@ record UndoReport(
                   + " change.%n%s%n",
               around.cutAt(), whereEarlierChangesAre());
     }
+    if (around.lacksTimes()) {
+      report
+          .out()
+          .println(
+              "\n"
+                  + "The times of these changes are unknown, so the selection may include routine"
+                  + " changes around the accident. Check its keys. A backup has no times, nor has a"
+                  + " member of R6 or one that has restarted since.");
+    } else if (around.routineInside() > 0) {
+      report
+          .out()
+          .printf(
+              "%nAt the rate before and after, about %s of the selected changes may be routine,"
+                  + " like that of %s.%n",
+              number(around.routineInside()), Printable.of(around.before().getLast().key()));
+    }
     Function<Span, NextCommand> moved =
         span -> options.has(DELETED) ? same.with(DELETED, span) : between(same, span);
-    if (around.core().isPresent()) {
+    if (around.core().isPresent() || around.routineInside() > 0) {
       report
           .out()
           .println(

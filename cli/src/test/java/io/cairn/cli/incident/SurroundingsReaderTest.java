@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.archive.replay.HistoryVisitor;
 import io.cairn.cli.command.ToolException;
+import io.cairn.kernel.inspection.Changes.Burst;
 import io.cairn.kernel.inspection.RevisionClock;
 import io.cairn.kernel.inspection.RevisionTimes;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyValue;
+import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +38,23 @@ final class SurroundingsReaderTest {
     assertThat(around.later()).contains(new Span(10_500, 20_500));
     assertThat(around.cutAt()).isZero();
     assertThat(read(new SteadyDeletions(5, 20, 1), 10).cutAt()).isEqualTo(5);
+  }
+
+  @Test
+  void routineThatGoesOnDuringTheSelectionIsEstimated() {
+    List<Burst> before = List.of(new Burst(1, 20, 23_000, 13_500, 20, Bytes.EMPTY));
+    List<Burst> selected = List.of(new Burst(21, 126, 13_000, 10_000, 106, Bytes.EMPTY));
+    List<Burst> after = List.of(new Burst(127, 146, 9_500, 0, 20, Bytes.EMPTY));
+    List<Burst> undated =
+        List.of(new Burst(21, 126, RevisionClock.UNKNOWN, RevisionClock.UNKNOWN, 106, Bytes.EMPTY));
+    Span span = new Span(21, 126);
+
+    assertThat(new Surroundings(span, before, selected, after, 0))
+        .returns(6L, Surroundings::routineInside)
+        .returns(false, Surroundings::lacksTimes);
+    assertThat(new Surroundings(span, List.of(), undated, List.of(), 0))
+        .returns(0L, Surroundings::routineInside)
+        .returns(true, Surroundings::lacksTimes);
   }
 
   @Test
