@@ -256,7 +256,9 @@ public final class MemberRun implements AutoCloseable {
             .map(kernel.auth()::initialize)
             .orElseGet(CompletableFuture::allOf);
     steps.after(
-        explained(CompletableFuture.anyOf(created, departed), "cannot apply --initial-users-file"),
+        explained(
+            CompletableFuture.anyOf(created, departed),
+            "cannot apply --initial-users-file or the root password"),
         _ -> steps.end(departed.isDone() ? new StartResult.Removed() : serving(kernel)));
   }
 
@@ -265,7 +267,8 @@ public final class MemberRun implements AutoCloseable {
       throw new StartRefusal(
           "the store is open, although users are configured. Initial users apply only to a store"
               + " that never had users or roles, and a root password only to one that has not"
-              + " served yet. Remove ETCD_ROOT_PASSWORD, ETCD_ROOT_PASSWORD_FILE and"
+              + " served yet. If it was restored and no client has used it, restore it again."
+              + " Otherwise remove ETCD_ROOT_PASSWORD, ETCD_ROOT_PASSWORD_FILE and"
               + " --initial-users-file (in the chart, auth.users). To enable authentication, then"
               + " run 'etcdctl user add root', or 'user passwd root' if that user exists, and"
               + " 'etcdctl auth enable'");
