@@ -8,6 +8,7 @@ import io.cairn.http2.grpc.GrpcHeaders;
 import io.cairn.http2.grpc.MessageBuffer;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Reason;
 import io.grpc.Attributes;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -77,8 +78,7 @@ public final class GrpcStream extends ServerCall<Bytes, Reply>
     } else {
       isCancelled = true;
       stream.writeTrailers(
-          GrpcHeaders.trailersOnly(
-              Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded")));
+          GrpcHeaders.trailersOnly(StatusMapping.of(new Reason.DeadlineExceeded())));
     }
   }
 
