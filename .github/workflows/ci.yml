@@ -43,7 +43,7 @@ jobs:
               "soak guest"
             ]'
             || (inputs.part == 'nightly' || github.event_name == 'schedule') && '["soak nightly"]'
-            || '["run verify", "run tools slow installed", "run tools lint integration"]'
+            || '["run verify", "run tools slow installed outages", "run tools lint integration"]'
           ) }}
     container:
       # The tests use Debian's servers, mount file systems and create namespaces.
