@@ -29,6 +29,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The output of {@code cairnutl undo}. Each step ends with the next command. */
@@ -111,7 +112,7 @@ record UndoReport(
         span -> "%s %d %s %d".formatted(REV, span.first() - 1, UNTIL, span.last()));
     NextCommand next = given.without(LIST, UNTIL, LIMIT);
     if (!changes.puts().isEmpty()) {
-      Burst row = mostSudden(changes.puts());
+      Burst row = newestSudden(changes.puts());
       offer(
           "To revert a row of puts, preview with its options. For the row of "
               + Report.counted(row.changes(), "put"),
@@ -239,14 +240,22 @@ record UndoReport(
                   + " change.%n%s%n",
               around.cutAt(), whereEarlierChangesAre());
     }
+    if (options.has(BACKUP) && around.after().isEmpty()) {
+      report
+          .out()
+          .println(
+              "\n"
+                  + "The backup may lack the end of this change. To find the keys that were deleted"
+                  + " after the backup, also preview with --backup alone.");
+    }
     if (around.lacksTimes()) {
       report
           .out()
           .println(
               "\n"
-                  + "The times of these changes are unknown, so the selection may include routine"
-                  + " changes around the accident. Check its keys. A backup has no times, nor has a"
-                  + " member of R6 or one that has restarted since.");
+                  + "The rates of these changes are unknown, so the selection may include routine"
+                  + " changes around the accident. Check its keys. A backup gives no rates, nor"
+                  + " does a member of R6 or one that has restarted since.");
     } else if (around.routineInside() > 0) {
       report
           .out()
@@ -334,5 +343,16 @@ record UndoReport(
 
   private static Burst mostSudden(List<Burst> rows) {
     return Collections.max(rows, Comparator.comparingDouble(Burst::suddenness));
+  }
+
+  /** Keys are created before they are overwritten, and often in fewer and larger requests. */
+  private static Burst newestSudden(List<Burst> rows) {
+    ToDoubleFunction<Burst> pace =
+        row -> Math.log((double) row.changes()) * row.changes() / (row.millis() + 1000.0);
+    double highest = rows.stream().mapToDouble(pace).max().orElseThrow();
+    return rows.stream()
+        .filter(row -> pace.applyAsDouble(row) >= highest / 2)
+        .max(Comparator.comparingLong(Burst::firstRevision))
+        .orElseThrow();
   }
 }
