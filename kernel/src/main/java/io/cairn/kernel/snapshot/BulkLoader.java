@@ -16,7 +16,10 @@ import java.util.function.Consumer;
 @OnLane("caller")
 public final class BulkLoader {
   private static final int BATCH_ROWS = 10_000;
-  private static final long BATCH_BYTES = 8 << 20;
+
+  /** A larger batch would outlive young collections, and leave the processor's cache. */
+  private static final long BATCH_BYTES = 1 << 20;
+
   private static final long BARRIER_BYTES = 64 << 20;
 
   /** Receives the number of rows so far, and the size of their keys and values. */
