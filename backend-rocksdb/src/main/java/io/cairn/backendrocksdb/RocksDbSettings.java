@@ -164,6 +164,8 @@ final class RocksDbSettings implements AutoCloseable {
             .setRateLimiter(limiter)
             .setBytesPerSync(BYTES_PER_SYNC)
             .setMaxOpenFiles(openFilesMax + OTHER_FILES)
+            // With the default of 64 shards, some would close files well below that limit.
+            .setTableCacheNumshardbits(CACHE_SHARD_BITS)
             .setMaxManifestFileSize(MANIFEST_BYTES_MAX)
             .setManifestPreallocationSize(MANIFEST_PREALLOCATED_BYTES)
             .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)

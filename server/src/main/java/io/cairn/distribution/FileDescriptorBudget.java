@@ -39,7 +39,15 @@ record FileDescriptorBudget(int clients, int peers, int engineFiles) {
    */
   private static final int ENGINE_OWN = 24;
 
-  private static final int ENGINE_FILES_MAX = 1000;
+  /**
+   * RocksDB has a file for about 8 MB of records, and reopens it for a read if it cannot stay open.
+   */
+  private static final int ENGINE_FILES_MAX = 8192;
+
+  /**
+   * Enough for the clients of a default budget. The engines get half of the descriptors above it.
+   */
+  private static final int AMPLE = 10_000;
 
   /** Outgoing peer connections: three per member, plus attempts to reach a new address. */
   private static final int DIALED = 32;
@@ -53,7 +61,7 @@ record FileDescriptorBudget(int clients, int peers, int engineFiles) {
   private static final int PEERS_MAX = 256;
   private static final int CLIENTS_MIN = 16;
 
-  /** Engine files and peer connections each get 1/SHARE of the descriptors. */
+  /** Engine files and peer connections each get at least 1/SHARE of the descriptors. */
   private static final int SHARE = 16;
 
   /**
@@ -69,7 +77,10 @@ record FileDescriptorBudget(int clients, int peers, int engineFiles) {
    */
   static FileDescriptorBudget of(long openFilesMax) {
     int engineFiles =
-        Math.clamp(openFilesMax / SHARE, StorageOptions.OPEN_FILES_MIN, ENGINE_FILES_MAX);
+        Math.clamp(
+            Math.max(openFilesMax / SHARE, (openFilesMax - AMPLE) / (2 * ENGINES)),
+            StorageOptions.OPEN_FILES_MIN,
+            ENGINE_FILES_MAX);
     int peers = Math.clamp(openFilesMax / SHARE, PEERS_MIN, PEERS_MAX);
     return new FileDescriptorBudget(
         Math.clamp(openFilesMax - reserved(engineFiles, peers), 0, Integer.MAX_VALUE),

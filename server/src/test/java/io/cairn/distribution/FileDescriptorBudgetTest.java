@@ -29,7 +29,7 @@ final class FileDescriptorBudgetTest {
   void unlimitedProcessHasBoundsAllTheSame() {
     FileDescriptorBudget plan = FileDescriptorBudget.of(Long.MAX_VALUE);
 
-    assertThat(plan).isEqualTo(new FileDescriptorBudget(Integer.MAX_VALUE, 256, 1000));
+    assertThat(plan).isEqualTo(new FileDescriptorBudget(Integer.MAX_VALUE, 256, 8192));
   }
 
   @Test
@@ -39,5 +39,13 @@ final class FileDescriptorBudgetTest {
     assertThatThrownBy(plan::requireEnough)
         .isInstanceOf(StartException.class)
         .hasMessageContaining("LimitNOFILE");
+  }
+
+  @Test
+  void largeStoreKeepsItsFilesOpenWithoutDisplacingClients() {
+    assertThat(FileDescriptorBudget.of(10_000).clients()).isGreaterThan(8_000);
+    FileDescriptorBudget plan = FileDescriptorBudget.of(20_000);
+    assertThat(plan.clients()).isGreaterThan(14_000);
+    assertThat(plan.engineFiles() * 8L).as("megabytes in open files").isGreaterThan(16_000);
   }
 }
