@@ -236,6 +236,16 @@ class Cluster:
                 stack.callback(control.truncate, 0)
             yield
 
+    @contextlib.contextmanager
+    def congested(self, m: int, kilobits: int) -> Iterator[None]:
+        """Limits what the member sends to its peers. The excess waits in a long queue, as in a router."""
+        filters = "".join(f"\nfilter add dev eth0 parent 1: protocol ip u32 match ip dst {self.ip(peer)} flowid 1:1"
+                          for peer in self.peers(m))
+        self.on(m, "tc -b -", "qdisc add dev eth0 root handle 1: htb\n"
+                f"class add dev eth0 parent 1: classid 1:1 htb rate {kilobits}kbit quantum 1500{filters}")
+        yield
+        self.on(m, "tc -b -", "qdisc del dev eth0 root")
+
     def cut_off(self, members: Iterable[int]) -> contextlib.AbstractContextManager[None]:
         """Separates each of the members from its peers and from the database, but not from the clients."""
         links = {link for m in members for link in between(m, [*self.peers(m), CLIENT])}

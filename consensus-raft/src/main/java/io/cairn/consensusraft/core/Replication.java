@@ -127,6 +127,12 @@ final class Replication {
         accepted.match() <= state.log.last(),
         "no follower acknowledges entries beyond the leader's log");
     progress.active = true;
+    if (leader.transferTo == progress.id
+        && progress.next > state.log.last()
+        && accepted.match() > progress.match) {
+      // The successor's last entries are arriving, so a slow link does not end the transfer.
+      leader.transferElapsed = 0;
+    }
     progress.accepted(accepted.match(), Math.min(state.log.cut(), state.log.base()));
     transferIfCaughtUp(leader, progress);
   }

@@ -407,6 +407,12 @@ public final class RaftConsensus implements Consensus, MetricSource {
         : running.statusPublisher().status();
   }
 
+  /** A new term is published before the vote for it leaves. */
+  @Override
+  public long vouchedTerm() {
+    return status().leadership().term();
+  }
+
   @Override
   public long acknowledgedIndex(long member) {
     RaftLoop running = loop;

@@ -267,6 +267,23 @@ final class RaftCoreTest {
   }
 
   @Test
+  void transferLastsWhileTheLastEntriesArriveOnASlowLink() {
+    RaftCore core = follower(new HardState(1, 0, 1), entry(1, 1));
+    core.step(Collections.nCopies(10, new Input.Tick()));
+    core.step(List.of(vote(2, true)));
+    core.step(List.of(vote(2, false), vote(3, false)));
+    core.step(List.of(accepted(2, 2), propose("a"), propose("b"), propose("c")));
+
+    Effects last = core.step(List.of(new Input.Transfer(2)));
+    for (long match = 3; match <= 5; match++) {
+      core.step(Collections.nCopies(8, new Input.Tick()));
+      last = core.step(List.of(accepted(2, match)));
+    }
+
+    assertThat(last.send()).anyMatch(sent -> sent.message() instanceof Message.TimeoutNow);
+  }
+
+  @Test
   void unansweredTransferEndsAfterElectionTimeout() {
     RaftCore core = follower(new HardState(1, 0, 1), entry(1, 1));
     for (int i = 0; i < 10; i++) {

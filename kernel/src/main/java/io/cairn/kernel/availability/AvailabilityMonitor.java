@@ -49,7 +49,9 @@ public final class AvailabilityMonitor {
   private final long tickNanos;
   private final Trial read;
   private final Trial ping = new Trial(this::pingLeader);
+  private final RenewalDelay renewalDelay = new RenewalDelay();
   private final PeerReports reports;
+  private final Succession succession;
   private Scheduler.@Nullable Cancellable timer;
   private boolean redirects;
 
@@ -67,6 +69,7 @@ public final class AvailabilityMonitor {
 
   // Exchanged between the lane and the network's threads. A lost update delays a report by a tick.
   private volatile boolean isPrompt;
+  private volatile boolean isWellConnected;
   private volatile boolean isAsked;
 
   /**
@@ -86,7 +89,8 @@ public final class AvailabilityMonitor {
     this.lane = context.scheduler().lane("availability");
     this.logLane = new LazyLane(context.scheduler(), "availability-log");
     this.tickNanos = context.options().electionMillis() * 1_000_000L / ELECTION;
-    this.reports = new PeerReports(calls, member.memberId(), ELECTION * tickNanos);
+    this.reports = new PeerReports(calls, member.memberId(), 2 * LASTING * tickNanos);
+    this.succession = new Succession(context, reports, logLane::execute);
   }
 
   /** Begins to bound waiting requests, and to end streams that lack a required leader. */
@@ -115,7 +119,10 @@ public final class AvailabilityMonitor {
   @OnLane("any")
   public PeerResponse report() {
     isAsked = true;
-    return new PeerResponse.Serving(isPrompt);
+    boolean renews =
+        context.consensus().status().leadership().self() && member.availability().renews();
+    return new PeerResponse.Serving(
+        isPrompt, isWellConnected, renews, context.consensus().vouchedTerm());
   }
 
   private void tickLater() {
@@ -136,9 +143,7 @@ public final class AvailabilityMonitor {
       // The log may be on the disk that hangs.
       logLane.execute(() -> AvailabilityReport.log(context.log(), before, next));
     }
-    if (status.leadership().self() && stuckTicks() > 0 && stuckTicks() % LASTING == 0) {
-      handOver();
-    }
+    succession.tick(status.leadership(), stuckTicks());
   }
 
   private void observeProgress(ConsensusStatus status) {
@@ -188,8 +193,12 @@ public final class AvailabilityMonitor {
     isPrompt = reads && read.isPrompt() && unlogged.ticks() <= PROMPT;
     stride = reads || isWaiting ? 1 : ELECTION / 2;
     boolean doubts =
-        current.divertsRequests() || read.waited() >= DOUBT || unlogged.ticks() > PROMPT;
+        current.divertsRequests()
+            || read.waited() >= DOUBT
+            || Math.max(read.lag(), unlogged.ticks()) > PROMPT;
     Symptoms.Peers peers = reports.tick(voters, (mayLeave && doubts) || stuckTicks() >= ELECTION);
+    isWellConnected =
+        reports.isWellConnected() && Math.max(stuckTicks(), unlogged.ticks()) <= PROMPT;
     if (!mayLeave) {
       return new Symptoms(0, 0, 0, 0, 0, leaderless, peers).decide(Availability.FULL);
     }
@@ -199,10 +208,12 @@ public final class AvailabilityMonitor {
             read.lag(),
             idle.ticks(),
             unlogged.ticks(),
-            ping.waited(),
+            renewalDelay.tick(ping.waited() == 0 || reports.showRenewals(status.leadership())),
             leaderless,
             peers)
-        .decide(current);
+        .decide(current)
+        .withReportedLeader(
+            leaderless > 0 ? reports.findReporting(PeerResponse.Serving::renews) : 0);
   }
 
   /** With a shared log, a read does not show that a running leader can be reached. */
@@ -227,19 +238,5 @@ public final class AvailabilityMonitor {
     return read.waited() >= DOUBT
         ? context.consensus().readIndex().toCompletableFuture()
         : CompletableFuture.allOf();
-  }
-
-  /** A leader that applies nothing can neither renew new leases nor expire old ones. */
-  private void handOver() {
-    long successor = reports.findServing();
-    if (successor != 0) {
-      var _ =
-          context
-              .consensus()
-              .transferLeadership(successor)
-              .whenComplete((_, failure) ->
-                  logLane.execute(
-                      () -> AvailabilityReport.logTransfer(context.log(), successor, failure)));
-    }
   }
 }

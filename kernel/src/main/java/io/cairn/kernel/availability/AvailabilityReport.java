@@ -92,4 +92,11 @@ public final class AvailabilityReport {
           field("error", StoreFutures.cause(failure).toString()));
     }
   }
+
+  static void logCongestion(EventLog log, long successor) {
+    log.warn(
+        "transferring leadership, because the others reach each other much sooner than this"
+            + " member; check its network and its processor load",
+        field("to", Long.toHexString(successor)));
+  }
 }

@@ -12,7 +12,7 @@ import io.cairn.kernel.request.Availability.Obstacle;
  * @param lag that age, or the duration of the last read if that is longer
  * @param idle since the state machine has done any work
  * @param unlogged since the log has stored an entry, while applied ones wait for it
- * @param unreached for how long a renewal would have waited
+ * @param unreached for how long a renewal would be overdue
  * @param leaderless since the member has known a leader
  */
 record Symptoms(

@@ -94,6 +94,12 @@ final class LeaseClock implements LeaseRegistry.Listener {
       this.checkpointed = lease.remainingSeconds() > 0;
       this.atMillis = atMillis;
     }
+
+    /** A new leader may have set the deadline more than one TTL away, so it never moves back. */
+    private void extendFrom(long nowMillis) {
+      long later = Math.max(atMillis, after(nowMillis, ttlSeconds));
+      atMillis = later;
+    }
   }
 
   /**
@@ -227,6 +233,17 @@ final class LeaseClock implements LeaseRegistry.Listener {
     }
   }
 
+  /** Moves the deadline of a running lease as {@link #renew} does, but promises nothing. */
+  void extend(long id) {
+    long now = nowMillis();
+    synchronized (lock) {
+      Deadline deadline = deadlines.get(id);
+      if (deadline != null && now < deadline.atMillis) {
+        deadline.extendFrom(now);
+      }
+    }
+  }
+
   /** Resets a lease to its full TTL, counted from now. */
   Renewal renew(long id) {
     long now = nowMillis();
@@ -246,9 +263,7 @@ final class LeaseClock implements LeaseRegistry.Listener {
         }
         return new Renewal.Due(waiting);
       }
-      // A new leader extends deadlines, so the current deadline may be more than one TTL away. A
-      // renewal must not shorten the lease.
-      deadline.atMillis = Math.max(deadline.atMillis, after(now, deadline.ttlSeconds));
+      deadline.extendFrom(now);
       renewals++;
       return new Renewal.Renewed(deadline.ttlSeconds, deadline.checkpointed || deadline.noted != 0);
     }

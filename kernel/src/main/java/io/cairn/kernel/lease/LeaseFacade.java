@@ -109,7 +109,16 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
     this.lane = scheduler.lane("lease");
     this.clock = new LeaseClock(leaseTime);
     this.checkpointer = new LeaseCheckpointer(clock, proposer, scheduler, lane);
-    this.renewer = new LeaseRenewer(context, registry, attached, reads, clock, checkpointer, lane);
+    this.renewer =
+        new LeaseRenewer(
+            context,
+            registry,
+            attached,
+            reads,
+            clock,
+            checkpointer,
+            new LeaderConfirmation(context, calls, lane),
+            lane);
     this.expiry =
         new LeaseExpiry(clock, proposer, scheduler, lane, options.requestTimeoutMillis(), probe);
     this.writesCheckpoints = options.cluster().leaseCheckpoints();
@@ -215,13 +224,16 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
             ? new Caller(
                 caller.token(), caller.certificateName(), false, caller.viaGateway(), caller.call())
             : caller;
-    Reason refusal = memberStatus.rejectionOfStream(caller, memberStatus.rejectionFor(caller));
+    Reason refusal =
+        memberStatus.rejectionOfStream(
+            caller,
+            memberStatus.rejectionFor(hasReportedLeader() ? withoutLeaderRequirement : caller));
     if (refusal != null) {
       throw new StoreException(refusal);
     }
     Runnable endIfUnavailable =
         () -> {
-          if (memberStatus.availability().lacksLeaderFor(caller)) {
+          if (memberStatus.availability().lacksLeaderFor(caller) && !hasReportedLeader()) {
             end.accept(new Reason.NoLeader());
           } else if (memberStatus.availability().divertsRenewalsOf(caller)) {
             end.accept(Availability.USE_ANOTHER_MEMBER);
@@ -240,6 +252,10 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
         streams.remove(endIfUnavailable);
       }
     };
+  }
+
+  private boolean hasReportedLeader() {
+    return memberStatus.availability().reportedLeader() != 0;
   }
 
   @Override

@@ -58,6 +58,7 @@ final class LeaseRenewer {
   private final LeaseReads reads;
   private final LeaseClock clock;
   private final LeaseCheckpointer checkpointer;
+  private final LeaderConfirmation confirmation;
   private final Lane lane;
   private final StatePublisher statePublisher;
   private final MemberStatus memberStatus;
@@ -71,6 +72,7 @@ final class LeaseRenewer {
       LeaseReads reads,
       LeaseClock clock,
       LeaseCheckpointer checkpointer,
+      LeaderConfirmation confirmation,
       Lane lane) {
     this.context = context;
     this.registry = registry;
@@ -78,6 +80,7 @@ final class LeaseRenewer {
     this.reads = reads;
     this.clock = clock;
     this.checkpointer = checkpointer;
+    this.confirmation = confirmation;
     this.lane = lane;
     this.statePublisher = context.statePublisher();
     this.memberStatus = context.memberStatus();
@@ -127,7 +130,7 @@ final class LeaseRenewer {
    *     incomplete
    */
   void renew(long id, long revision, CompletableFuture<KeptAlive> result, Runnable again) {
-    whenConfirmed(result, again, () -> renew(id, revision, result, again, false));
+    whenConfirmed(id, result, again, () -> renew(id, revision, result, again, false));
   }
 
   /** Reports the remaining time of a lease, with its keys if requested. */
@@ -142,33 +145,35 @@ final class LeaseRenewer {
                 result));
   }
 
-  /**
-   * Runs {@code action} once a majority has confirmed that this member leads. All requests that
-   * wait share one round of heartbeats.
-   */
-  private void whenConfirmed(CompletableFuture<KeptAlive> result, Runnable again, Runnable action) {
+  /** Runs {@code action} once a majority has confirmed that this member leads. */
+  private void whenConfirmed(
+      long id, CompletableFuture<KeptAlive> result, Runnable again, Runnable action) {
     long term = clock.term();
     if (consensus.tryReadIndex() != Consensus.NO_INDEX && leadsIn(term)) {
       action.run(); // A sole voter needs no confirmation.
       return;
     }
-    consensus
-        .readIndex()
-        .whenComplete((index, failure) ->
-            lane.execute(() ->
-                StoreFutures.run(
-                    result,
-                    () -> {
-                      // Check the leadership too. Obtaining a read index does not prove leadership,
-                      // because followers can also obtain one.
-                      if (!leadsIn(term)) {
-                        again.run();
-                      } else if (failure != null) {
-                        refuse(result, new Reason.NotPrimaryLessor());
-                      } else {
-                        action.run();
-                      }
-                    })));
+    // The lease must not expire while its renewal waits. Extending it is always safe.
+    clock.extend(id);
+    var _ =
+        confirmation
+            .request()
+            .whenComplete((_, failure) ->
+                lane.execute(() ->
+                    StoreFutures.run(
+                        result,
+                        () -> {
+                          // Check the leadership too. Obtaining a read index does not prove
+                          // leadership,
+                          // because followers can also obtain one.
+                          if (!leadsIn(term)) {
+                            again.run();
+                          } else if (failure != null) {
+                            refuse(result, new Reason.NotPrimaryLessor());
+                          } else {
+                            action.run();
+                          }
+                        })));
   }
 
   /**

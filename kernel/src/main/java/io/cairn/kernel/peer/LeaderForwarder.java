@@ -6,6 +6,7 @@ import io.cairn.kernel.request.ServiceContext;
 import io.cairn.kernel.request.StoreFutures;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.store.Caller;
@@ -133,28 +134,33 @@ public final class LeaderForwarder {
       return;
     }
 
-    if (leadership.leader() == 0 || leadership.self()) {
+    long leader =
+        leadership.leader() != 0
+            ? leadership.leader()
+            : context.memberStatus().availability().reportedLeader();
+    if (leader == 0 || leadership.self()) {
       again.run();
       return;
     }
     forwarded.add(again);
+    long leftNanos = Math.max(untilNanos - time.nanos(), 1);
+    Scheduler.Cancellable patience =
+        context.scheduler().after(Math.min(attemptNanos, leftNanos), lane, () -> retry(again));
     var _ =
         calls
-            .ask(
-                leadership.leader(),
-                work.request(),
-                Math.min(attemptNanos, Math.max(untilNanos - time.nanos(), 1)))
+            .ask(leader, work.request(), leftNanos)
             .whenComplete((peerResponse, failure) ->
                 StoreFutures.run(
                     result,
                     () -> {
-                      if (!forwarded.remove(again)) {
-                        return;
-                      }
-                      if (failure == null) {
+                      patience.cancel();
+                      if (failure != null) {
+                        retry(again);
+                      } else if (forwarded.remove(again)) {
                         take(peerResponse, result, work, again);
-                      } else {
-                        again.run();
+                      } else if (!(peerResponse instanceof PeerResponse.Refused)) {
+                        // On a slow link, the next attempt would be just as late.
+                        take(peerResponse, result, work, () -> {});
                       }
                     }));
   }

@@ -123,7 +123,12 @@ final class PeerCodec {
         yield number < 0 ? message(NOT_NOW) : message(REFUSED, number);
       }
       case PeerResponse.Sound() -> message(SOUNDNESS);
-      case PeerResponse.Serving(boolean isPrompt) -> message(SERVING, isPrompt ? 1 : 0);
+      case PeerResponse.Serving(
+              boolean isPrompt,
+              boolean isWellConnected,
+              boolean renews,
+              long term) ->
+          message(SERVING, isPrompt ? 1 : 0, isWellConnected ? 1 : 0, renews ? 1 : 0, term);
       case PeerResponse.NotNow() -> message(NOT_NOW);
     };
   }
@@ -146,7 +151,7 @@ final class PeerCodec {
         case MEMORY_LIMITS -> new PeerResponse.MemoryLimits(in.getLong(), in.getLong());
         case REFUSED -> refused(in.getLong());
         case SOUNDNESS -> new PeerResponse.Sound();
-        case SERVING -> new PeerResponse.Serving(in.getLong() != 0);
+        case SERVING -> serving(in);
         case NOT_NOW -> new PeerResponse.NotNow();
         default -> throw new IllegalArgumentException("unknown response type " + kind);
       };
@@ -240,5 +245,12 @@ final class PeerCodec {
           "the peer message has version " + version + "; this member reads version " + VERSION);
     }
     return in;
+  }
+
+  private static PeerResponse serving(ByteBuffer in) {
+    boolean isPrompt = in.getLong() != 0;
+    return in.hasRemaining()
+        ? new PeerResponse.Serving(isPrompt, in.getLong() != 0, in.getLong() != 0, in.getLong())
+        : new PeerResponse.Serving(isPrompt, false, false, 0);
   }
 }

@@ -52,8 +52,16 @@ public sealed interface PeerResponse {
   /** As far as the member knows, its storage engine is undamaged. */
   record Sound() implements PeerResponse {}
 
-  /** The response to {@link PeerRequest.Serving}. */
-  record Serving(boolean isPrompt) implements PeerResponse {}
+  /**
+   * The response to {@link PeerRequest.Serving}. R6 sends only the first field.
+   *
+   * @param isPrompt whether the member's linearizable reads are quick
+   * @param isWellConnected whether a majority responds to the member quickly
+   * @param renews whether the member leads, and can renew leases
+   * @param vouchedTerm as consensus reported it after the request had arrived
+   */
+  record Serving(boolean isPrompt, boolean isWellConnected, boolean renews, long vouchedTerm)
+      implements PeerResponse {}
 
   /** The response to {@link PeerRequest.Inspect}. */
   record Inspected(Bytes content) implements PeerResponse {}

@@ -13,8 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @param lacksLeader whether the member has known no leader for longer than an ordinary election
  *     takes
  * @param renews whether renewals can reach the leader, which they may from a member that is stuck
+ * @param reportedLeader a member that says that it leads, while consensus knows no leader; or 0
  */
-public record Availability(Obstacle obstacle, boolean lacksLeader, boolean renews) {
+public record Availability(
+    Obstacle obstacle, boolean lacksLeader, boolean renews, long reportedLeader) {
   public static final Availability FULL = new Availability(Obstacle.NONE, false, true);
 
   /** The end of a stream after which its client opens another, unnoticed by the application. */
@@ -34,6 +36,16 @@ public record Availability(Obstacle obstacle, boolean lacksLeader, boolean renew
     STUCK,
     /** Linearizable reads make no progress, and no majority responds. */
     ISOLATED
+  }
+
+  /** Describes a member to which no leader has been reported. */
+  public Availability(Obstacle obstacle, boolean lacksLeader, boolean renews) {
+    this(obstacle, lacksLeader, renews, 0);
+  }
+
+  /** Returns a copy with another {@link #reportedLeader}. */
+  public Availability withReportedLeader(long member) {
+    return new Availability(obstacle, lacksLeader, renews, member);
   }
 
   /** Whether linearizable reads and writes can succeed on this member. */

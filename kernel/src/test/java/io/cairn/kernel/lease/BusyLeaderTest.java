@@ -39,7 +39,8 @@ final class BusyLeaderTest {
     for (long peer : List.of(2L, 3L)) {
       new PeerCalls(network.join(peer, LeaseWorld.url(peer)))
           .serve(_ ->
-              CompletableFuture.completedFuture(new PeerResponse.Serving(peer == servingPeer)));
+              CompletableFuture.completedFuture(
+                  new PeerResponse.Serving(peer == servingPeer, false, false, 0)));
       world.network.reach(peer, List.of(LeaseWorld.url(peer)));
     }
     world.configuration = new Configuration(List.of(1L, 2L, 3L), List.of());

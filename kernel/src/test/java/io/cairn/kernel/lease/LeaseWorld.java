@@ -76,6 +76,7 @@ final class LeaseWorld implements Proposer, Consensus {
   boolean appliesAtOnce = true;
   private long grants;
   boolean confirmsLeadership = true;
+  boolean delaysReadIndex;
   long committedAhead;
   Configuration configuration = Configuration.EMPTY;
   final List<Long> successors = new ArrayList<>();
@@ -303,10 +304,18 @@ final class LeaseWorld implements Proposer, Consensus {
 
   @Override
   public CompletionStage<Long> readIndex() {
+    if (delaysReadIndex) {
+      return new CompletableFuture<>();
+    }
     return confirmsLeadership
         ? CompletableFuture.completedFuture(status().committedIndex())
         : CompletableFuture.failedFuture(
             new ConsensusException(ConsensusException.Kind.TIMED_OUT, "no quorum"));
+  }
+
+  @Override
+  public long vouchedTerm() {
+    return memberStatus.leadership().term();
   }
 
   @Override

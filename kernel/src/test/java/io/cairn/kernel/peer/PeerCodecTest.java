@@ -32,6 +32,8 @@ final class PeerCodecTest {
           new PeerResponse.TimeToLive(
               5, 60, List.of(Bytes.utf8("a"), Bytes.EMPTY, Bytes.utf8("bc"))),
           new PeerResponse.Promoted(12),
+          new PeerResponse.Serving(true, false, true, 9),
+          new PeerResponse.Serving(false, true, false, 0),
           new PeerResponse.MemoryLimits(1L << 34, 170_000),
           new PeerResponse.Refused(new Reason.MemberNotFound()),
           new PeerResponse.Refused(new Reason.MemberNotLearner()),
@@ -52,6 +54,14 @@ final class PeerCodecTest {
   @FieldSource("ANSWERS")
   void answerArrivesAsItWasSent(PeerResponse answer) {
     assertThat(PeerCodec.decodeResponse(PeerCodec.encode(answer))).isEqualTo(answer);
+  }
+
+  @Test
+  void reportOfR6VouchesForNoTerm() {
+    Bytes message = PeerCodec.encode(new PeerResponse.Serving(true, true, true, 9)).slice(0, 10);
+
+    assertThat(PeerCodec.decodeResponse(message))
+        .isEqualTo(new PeerResponse.Serving(true, false, false, 0));
   }
 
   @Test

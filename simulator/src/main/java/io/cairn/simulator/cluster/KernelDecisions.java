@@ -28,6 +28,9 @@ public final class KernelDecisions {
    */
   private long lessorConfirmed;
 
+  /** For each term and member, the time at which the member last vouched for the term. */
+  private final Map<Long, Map<Long, Long>> vouched = new TreeMap<>();
+
   private long moments;
 
   KernelDecisions(SimulatedCluster cluster) {
@@ -53,6 +56,20 @@ public final class KernelDecisions {
     confirmed.merge(member.id(), askedAt, Math::max);
     if (isLessor) {
       lessorConfirmed = Math.max(lessorConfirmed, askedAt);
+    }
+  }
+
+  /** Records that a member vouches for a term. A lessor is confirmed since a majority did so. */
+  void vouched(SimulatedMember member, long term, boolean isLessor) {
+    Map<Long, Long> times = vouched.computeIfAbsent(term, _ -> new TreeMap<>());
+    times.put(member.id(), now());
+    if (isLessor) {
+      long[] sorted =
+          member.status().configuration().voters().stream()
+              .mapToLong(voter -> times.getOrDefault(voter, 0L))
+              .sorted()
+              .toArray();
+      lessorConfirmed = Math.max(lessorConfirmed, sorted[(sorted.length - 1) / 2]);
     }
   }
 

@@ -154,6 +154,14 @@ final class ObservedConsensus implements Consensus {
   }
 
   @Override
+  public long vouchedTerm() {
+    long term = consensus.vouchedTerm();
+    boolean isLessor = status().leadership().self() && leadsIn == term && appliedTerm >= term;
+    cluster.kernelDecisions().vouched(member, term, isLessor);
+    return term;
+  }
+
+  @Override
   public CompletionStage<Void> distrustSnapshot() {
     return consensus.distrustSnapshot();
   }

@@ -93,6 +93,15 @@ public interface Consensus {
   }
 
   /**
+   * A term for whose leader this member vouches, or 0. If a majority of the voters, as that
+   * leader's {@link #status} lists them, return the term, no later term had a leader before the
+   * first of those calls. The kernel can then renew leases while {@link #readIndex} is slow.
+   */
+  default long vouchedTerm() {
+    return 0;
+  }
+
+  /**
    * Returns how long {@code member} has been silent, or 0 if that is unknown. The result excludes
    * any time during which the local member could not reach the shared log. This method is called
    * only if the engine {@linkplain #needsMajority needs no majority}.
