@@ -174,7 +174,7 @@ public final class MemoryAdmission {
    * requests.
    */
   public void collect(MetricSink sink) {
-    sink.gauge("cairn_index_bytes", "Off-heap memory used by the key index.")
+    sink.gauge("cairn_index_bytes", "Off-heap memory used or reserved by the key index.")
         .add(indexBytes(context.statePublisher().state()));
     sink.gauge("cairn_index_limit_bytes", "This member's limit on the memory of the key index.")
         .add(own.indexBytes());
@@ -186,7 +186,7 @@ public final class MemoryAdmission {
   }
 
   private static long indexBytes(State state) {
-    return state.store().index().publishedBytes();
+    return state.store().index().chargedBytes();
   }
 
   private void countTombstonesSoon() {

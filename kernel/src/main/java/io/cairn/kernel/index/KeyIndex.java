@@ -171,6 +171,15 @@ public final class KeyIndex implements AutoCloseable {
     return publishedBytes;
   }
 
+  /**
+   * The size that counts toward the limit. A deletion takes at most 2.4 times as much. Scattered
+   * deletions widen each row by some bytes, which that factor covers only from 40 bytes per key.
+   */
+  public long chargedBytes() {
+    long bytes = publishedBytes();
+    return bytes + Math.max(0, 40 * published().alive() - bytes) / 8;
+  }
+
   /** The number of bytes that the index has allocated from the operating system. */
   public long reservedBytes() {
     return slab.bytesReserved();

@@ -51,7 +51,7 @@ final class MemoryAdmissionTest {
   void putsAreRefusedAtTheLimitUntilKeysAreDeletedAndCompacted(int keyBytes) {
     int first = fill(i -> put(i, keyBytes, 0));
 
-    assertThat(index().publishedBytes()).isBetween(LIMIT - PAGES, LIMIT + PAGES);
+    assertThat(index().chargedBytes()).isBetween(LIMIT - PAGES, LIMIT + PAGES);
     deleteAndCompact();
 
     // The tombstones of the compact revision are still there.

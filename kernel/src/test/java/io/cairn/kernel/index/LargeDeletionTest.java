@@ -21,9 +21,6 @@ import org.junit.jupiter.params.provider.FieldSource;
 final class LargeDeletionTest {
   private static final double PEAK_FACTOR = 12.0 / 5;
 
-  /** One tombstone widens a leaf of short keys by a quarter, and then both copies are that wide. */
-  private static final double WIDENED_PEAK_FACTOR = 2.75;
-
   private static final int KEYS = 100_000;
   private static final Bytes VALUE = Bytes.utf8("v");
 
@@ -36,7 +33,10 @@ final class LargeDeletionTest {
           new Store(0, 128, 1, 0),
           new Store(0, 1000, 1, 0),
           new Store(0, 1000, 3, 0),
-          new Store(60, 1000, 1, 0),
+          new Store(10, 1, 1, 0),
+new Store(20, 1000, 1, 0),
+new Store(30, 128, 1, 0),
+new Store(60, 1000, 1, 0),
           new Store(0, 1000, 1, 1),
           new Store(0, 1000, 1, 3));
 
@@ -47,6 +47,7 @@ final class LargeDeletionTest {
   private final List<Change> changes = new ArrayList<>();
   private long revision = 1000;
   private long fullBytes;
+private long chargedBytes;
   private long peakBytes;
 
   @AfterEach
@@ -66,7 +67,7 @@ final class LargeDeletionTest {
       delete(writer.takeLeased(lease, KEYS, Long.MAX_VALUE));
     }
 
-    checkPeakAndRestart(PEAK_FACTOR);
+    checkPeakAndRestart(fullBytes);
   }
 
   @ParameterizedTest
@@ -77,12 +78,12 @@ final class LargeDeletionTest {
 
     keys.forEach(key -> delete(List.of(key)));
 
-    checkPeakAndRestart(PEAK_FACTOR);
+    checkPeakAndRestart(fullBytes);
   }
 
   @ParameterizedTest
   @FieldSource("STORES")
-  void deletionOfARangeAfterSingleKeysIsBounded(Store store) {
+  void deletionOfARangeAfterSingleKeysFits(Store store) {
     List<Bytes> keys = fill(store);
     Random random = new Random(1);
     List<Bytes> rest = new ArrayList<>();
@@ -96,7 +97,7 @@ final class LargeDeletionTest {
     }
     delete(rest);
 
-    checkPeakAndRestart(store.padding() == 0 ? WIDENED_PEAK_FACTOR : PEAK_FACTOR);
+    checkPeakAndRestart(chargedBytes);
   }
 
   private List<Bytes> fill(Store store) {
@@ -119,7 +120,8 @@ final class LargeDeletionTest {
     writer.publish(revision);
     writer.publish(revision);
     fullBytes = index.publishedBytes();
-    index.admitsUpTo(fullBytes);
+    chargedBytes = index.chargedBytes();
+index.admitsUpTo(chargedBytes);
     return keys;
   }
 
@@ -133,9 +135,9 @@ final class LargeDeletionTest {
     writer.publish(revision);
   }
 
-  private void checkPeakAndRestart(double peakFactor) {
+  private void checkPeakAndRestart(long sizeBefore) {
     checkHistory(index);
-    assertThat((double) peakBytes / fullBytes).as("peak").isLessThan(peakFactor);
+    assertThat((double) peakBytes / sizeBefore).as("peak").isLessThan(PEAK_FACTOR);
     try (KeyIndex loaded = new KeyIndex(fullBytes)) {
       IndexLoader loader = loaded.loader(1);
       try (IndexLoader.Partition all = loader.partition(0)) {
