@@ -60,6 +60,29 @@ public final class Cairnutl {
 
   /** Runs the command in {@code arguments}; returns the exit code. */
   public int run(List<String> arguments) {
+    CommandLine line = parser(arguments);
+    CommandSpec root = line.getCommandSpec();
+    Terminal filtered =
+        new Terminal(terminal.out(), SecretFilter.around(terminal.err(), arguments));
+    try {
+      return execute(
+          line.parseArgs(ArgumentOrder.commandsFirst(root, arguments).toArray(String[]::new)),
+          filtered);
+    } catch (ParameterException e) {
+      String command = e.getCommandLine().getCommandSpec().qualifiedName();
+      PrintStream err =
+          SecretFilter.around(terminal.err(), withoutCommands(arguments, e.getCommandLine()));
+      err.println("Error: " + message(e, command));
+      err.println("Run '" + command + " --help' for usage.");
+      return 1;
+    } catch (ToolException e) {
+      filtered.err().println("Error: " + e.getMessage());
+      return e.exitCode();
+    }
+  }
+
+  /** Declares all commands, and the options of archive plugins that {@code arguments} name. */
+  CommandLine parser(List<String> arguments) {
     CommandSpec root = CommandSpec.wrapWithoutInspection(this).name(NAME);
     root.usageMessage()
         .description(
@@ -110,23 +133,7 @@ public final class Cairnutl {
             .setExpandAtFiles(false)
             .setOverwrittenOptionsAllowed(true);
     Examples.addTo(line);
-    Terminal filtered =
-        new Terminal(terminal.out(), SecretFilter.around(terminal.err(), arguments));
-    try {
-      return execute(
-          line.parseArgs(ArgumentOrder.commandsFirst(root, arguments).toArray(String[]::new)),
-          filtered);
-    } catch (ParameterException e) {
-      String command = e.getCommandLine().getCommandSpec().qualifiedName();
-      PrintStream err =
-          SecretFilter.around(terminal.err(), withoutCommands(arguments, e.getCommandLine()));
-      err.println("Error: " + message(e, command));
-      err.println("Run '" + command + " --help' for usage.");
-      return 1;
-    } catch (ToolException e) {
-      filtered.err().println("Error: " + e.getMessage());
-      return e.exitCode();
-    }
+    return line;
   }
 
   /** Leaves out the arguments that name a subcommand but for their last character. */

@@ -29,7 +29,7 @@ final class ArchiveExportCommand implements Command {
     CommandSpec export =
         new ArchiveExportCommand(backends)
             .describedAs(
-                "Exports an archived state as a backup file, in the format of 'etcdctl snapshot"
+                "Exports an archived revision as a backup file, in the format of 'etcdctl snapshot"
                     + " save'.");
     return ScratchEngine.addOptions(OpenArchive.Selectors.TO.addTo(export), "next to the file")
         .addPositional(NewBackup.argument());

@@ -27,7 +27,7 @@ final class ArchiveRestoreCommand implements Command {
         new ArchiveRestoreCommand(backends, founding)
             .describedAs(
                 "Creates the data directory of a member of a new cluster from an archive. Restore"
-                    + " the same state for every member, each with its own name. Run it as the"
+                    + " the same revision for every member, each with its own name. Run it as the"
                     + " user that runs the server.");
     return RestoredMember.addOptions(OpenArchive.Selectors.TO.addTo(restore))
         .addOption(

@@ -41,14 +41,14 @@ final class ArchiveVerifyCommand implements Command {
     CommandSpec verify =
         new ArchiveVerifyCommand(backends)
             .describedAs(
-                "Restores a state into a temporary engine, checks all checksums, and prints the"
+                "Restores a revision into a temporary engine, checks all checksums, and prints the"
                     + " hash that 'etcdctl endpoint hashkv' prints for it. A success is recorded in"
                     + " the archive.");
     return ScratchEngine.addOptions(
             OpenArchive.Selectors.TO.addTo(verify), "the temporary directory")
         .addOption(
             SharedOptions.flag(
-                ALL, "Also check objects that are not needed to restore this state."));
+                ALL, "Also check objects that are not needed for this revision."));
   }
 
   @Override
