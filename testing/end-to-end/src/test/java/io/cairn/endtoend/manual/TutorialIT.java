@@ -28,6 +28,8 @@ final class TutorialIT {
     int program = page.indexOf(JAVA_BLOCK) + JAVA_BLOCK.length();
     Files.writeString(
         directory.resolve("Stock.java"), page.substring(program, page.indexOf("```", program)));
+    Files.createSymbolicLink(
+        directory.resolve("distribution"), Path.of("../../distribution").toRealPath());
     List<DocumentedCommand> commands = DocumentedCommand.allIn(page);
     assertThat(commands).isNotEmpty();
 
@@ -50,7 +52,6 @@ final class TutorialIT {
       Map<String, String> environment =
           Map.of(
               "PATH", System.getProperty("java.home") + "/bin:" + System.getenv("PATH"),
-              "CLASSPATH", System.getProperty("java.class.path"),
               "ETCDCTL_ENDPOINTS", "127.0.0.1:" + server.port());
       return String.join(
           "\n", ServerProcess.run(directory, environment, List.of("sh", "-c", script)).lines());
