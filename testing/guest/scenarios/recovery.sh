@@ -69,8 +69,8 @@ scenario_restore() {
 
   etcdctl put unwanted 1
   add_volumes 3
-  manual helm-recovery 'Turn a release back' 1
-  commands=$(block helm-recovery 'Turn a release back' 2)
+  manual helm-recovery 'Turn the store back' 1
+  commands=$(block helm-recovery 'Turn the store back' 2)
   eval "${commands/2026-12-26 14:05 UTC/$moment}"
   await_members 3
   require_all_writes

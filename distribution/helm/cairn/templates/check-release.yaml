@@ -45,7 +45,7 @@ RolloutCheck applies the same rule to a rollback.
 {{- $before := dig "data" dict (lookup "v1" "ConfigMap" $namespace (print $name "-first-start")) }}
 {{- range $variable, $value := include "cairn.restore" . | fromYaml }}
 {{- if and $ready (ne $value (get $before $variable)) }}
-{{- fail "a restore never replaces the data of a release that serves; see 'Turn a release back' in docs/operate/helm-recovery.md" }}
+{{- fail "a restore never replaces the data of a release that serves; see 'Turn the store back' in docs/operate/helm-recovery.md" }}
 {{- end }}
 {{- end }}
 

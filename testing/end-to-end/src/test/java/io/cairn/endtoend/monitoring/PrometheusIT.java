@@ -9,9 +9,11 @@ import io.cairn.endtoend.Concurrent;
 import io.cairn.endtoend.ServerProcess;
 import java.io.OutputStream;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -40,6 +42,20 @@ final class PrometheusIT {
           "go_.*|etcd_debugging_.*|etcd_snap_.*|etcd_grpc_proxy_.*"
               + "|etcd_server_(feature_enabled|learner_promote_successes)"
               + "|process_virtual_memory_max_bytes");
+
+  /** What etcd's alerts select, without the series that appear only with peers or calls. */
+  private static final List<String> IN_ETCDS_ALERTS =
+      List.of(
+          "up",
+          "etcd_disk_backend_commit_duration_seconds_bucket",
+          "etcd_disk_wal_fsync_duration_seconds_bucket",
+          "etcd_mvcc_db_total_size_in_bytes",
+          "etcd_mvcc_db_total_size_in_use_in_bytes",
+          "etcd_server_has_leader",
+          "etcd_server_leader_changes_seen_total",
+          "etcd_server_proposals_failed_total",
+          "etcd_server_quota_backend_bytes",
+          "grpc_server_handled_total");
 
   @TempDir Path folder;
 
@@ -81,6 +97,34 @@ final class PrometheusIT {
     Ended tested = promtool("", "test", "rules", RULE_TESTS);
 
     assertThat(tested.exitCode()).as(String.join("\n", tested.lines())).isZero();
+  }
+
+  @Test
+  void alertsOfEtcdAndCairnSelectTheJobOfTheManual() throws Exception {
+    String manual = Files.readString(Path.of("../../docs/operate/monitoring.md"));
+    Matcher job = Pattern.compile("job_name: (\\S+)").matcher(manual);
+    assertThat(job.find()).as("the manual names a job").isTrue();
+    StringBuilder test = new StringBuilder("tests:\n- interval: 1m\n  input_series:\n");
+    try (EmbeddedServer server =
+        EmbeddedServer.start("--data-dir=" + folder.resolve("data"), "--backend=memory")) {
+      Stream.concat(Stream.of("up"), MetricsPage.of(server).values().keySet().stream())
+          .map(series -> series.split("[{]", 2)[0])
+          .distinct()
+          .map(name -> "  - {series: '%s{job=\"%s\"}', values: '1'}\n".formatted(name, job.group(1)))
+          .forEach(test::append);
+    }
+    test.append("  promql_expr_test:\n").append(selectsOneSeries("up", ".*cairn.*"));
+    IN_ETCDS_ALERTS.forEach(name -> test.append(selectsOneSeries(name, ".*etcd.*")));
+    Path file = Files.writeString(folder.resolve("selectors.yml"), test);
+
+    Ended tested = promtool("", "test", "rules", file.toString());
+
+    assertThat(tested.exitCode()).as(String.join("\n", tested.lines())).isZero();
+  }
+
+  private static String selectsOneSeries(String metric, String jobs) {
+    return "  - {expr: 'count(%s{job=~\"%s\"})', exp_samples: [{labels: '{}', value: 1}]}\n"
+        .formatted(metric, jobs);
   }
 
   private static Ended promtool(String input, String... arguments) throws Exception {
