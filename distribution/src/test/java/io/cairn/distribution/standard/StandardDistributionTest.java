@@ -3,6 +3,8 @@ package io.cairn.distribution.standard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.BoolValue;
+import com.google.protobuf.util.JsonFormat;
 import io.cairn.cli.project.StandardPlugin;
 import io.cairn.distribution.Distribution;
 import io.cairn.distribution.plugins.Plugins;
@@ -41,6 +43,11 @@ final class StandardDistributionTest {
                   .map(StandardPlugin::name)
                   .contains(plugin.descriptor().name()));
     }
+  }
+
+  @Test
+  void programsGetProtobufsUtilitiesWithTheServer() throws Exception {
+    assertThat(JsonFormat.printer().print(BoolValue.of(true))).isEqualTo("true");
   }
 
   private static List<String> classNames(Collection<Plugin> plugins) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.maven.artifact.versioning.ComparableVersion;
 import org.apache.maven.model.Dependency;
@@ -20,6 +21,12 @@ record Layout(
   /** Maps the artifact of each tool to its command in {@code cairnutl}. */
   private static final Map<String, String> TOOLS =
       Map.of("cairn-benchmarks", "benchmark", "cairn-conformance-tests", "kit");
+
+  private static final String PASSED_ON = "com.google.protobuf:protobuf-java-util";
+
+  /** Each dot also matches the slash that class files use. */
+  private static final Pattern PASSED_ON_PACKAGES =
+      Pattern.compile("com.google.protobuf.util|io.grpc.(protobuf.)?services");
 
   /**
    * Computes the layout.
@@ -37,11 +44,14 @@ record Layout(
     }
     List<Library> server =
         isolated.isEmpty() ? classPath : dependencies.resolve(concat(own, others), each -> true);
+    List<String> declared = others.stream().map(Layout::key).toList();
+    List<Library> foreign = new ArrayList<>(List.of(dependencies.own()));
     if (!others.isEmpty()) {
-      requireVersions(
-          dependencies.resolve(own, each -> true),
-          server,
-          others.stream().map(Layout::key).toList());
+      List<Library> needed = dependencies.resolve(own, each -> true);
+      requireVersions(needed, server, declared);
+      server.stream()
+          .filter(each -> !needed.contains(each) || declared.contains(each.key()))
+          .forEach(foreign::add);
     }
 
     Map<String, List<Library>> plugins = new TreeMap<>();
@@ -60,7 +70,21 @@ record Layout(
             TOOLS.get(tool.getArtifactId()), dependencies.resolve(List.of(tool), each -> true));
       }
     }
-    return new Layout(server, plugins, tools);
+    return new Layout(withoutUnused(server, foreign), plugins, tools);
+  }
+
+  /**
+   * Leaves out the library that Cairn only passes on to programs, unless a foreign jar needs it,
+   * directly or through gRPC's services.
+   */
+  static List<Library> withoutUnused(List<Library> classPath, List<Library> foreign)
+      throws IOException {
+    for (Library library : foreign) {
+      if (library.requires().contains(PASSED_ON) || library.hasClassThatNames(PASSED_ON_PACKAGES)) {
+        return classPath;
+      }
+    }
+    return classPath.stream().filter(each -> !each.key().equals(PASSED_ON)).toList();
   }
 
   /**

@@ -2,9 +2,13 @@
 package io.cairn.packaging;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
 /**
@@ -36,6 +40,20 @@ record Library(
     try (ZipFile zip = new ZipFile(jar.toFile())) {
       return Stream.of("plugin.Plugin", "storage.StorageBackend")
           .anyMatch(service -> zip.getEntry("META-INF/services/io.cairn.spi." + service) != null);
+    }
+  }
+
+  boolean hasClassThatNames(Pattern name) throws IOException {
+    try (ZipFile zip = new ZipFile(jar.toFile())) {
+      for (ZipEntry entry :
+          zip.stream().filter(each -> each.getName().endsWith(".class")).toList()) {
+        try (InputStream in = zip.getInputStream(entry)) {
+          if (name.matcher(new String(in.readAllBytes(), StandardCharsets.ISO_8859_1)).find()) {
+            return true;
+          }
+        }
+      }
+      return false;
     }
   }
 

@@ -286,6 +286,24 @@ final class AssemblyTest {
   }
 
   @Test
+  void libraryThatCairnPassesOnIsShippedOnlyIfItIsUsed() throws Exception {
+    Library util = add("com.google.protobuf", "protobuf-java-util", "JsonFormat.class");
+    Library plain = add("org.acme", "plain", "Plain.class");
+    List<Library> users =
+        List.of(
+            add("org.acme", "json", "com/google/protobuf/util/User.class"),
+            add("org.acme", "channelz", "io.grpc.protobuf.services.User.class"),
+            new Library("org.acme", "pom", "1", "", plain.jar(), List.of(), List.of(util.key())));
+
+    assertThat(Layout.withoutUnused(libraries, List.of(plain)))
+        .contains(plain)
+        .doesNotContain(util);
+    for (Library user : users) {
+      assertThat(Layout.withoutUnused(libraries, List.of(plain, user))).contains(util);
+    }
+  }
+
+  @Test
   void toolSharesTheJarsOfTheServer() throws Exception {
     Library codec = add("org.example", "codec", "Codec.class");
     Library tool = add("io.cairn", "suites", "Main.class");
