@@ -247,9 +247,7 @@ public final class MemberRun implements AutoCloseable {
     boolean mayClose =
         host.closesStoreInUse()
             || !FirstUse.hasServed(
-                kernel.members().membership(),
-                home.identity().memberId(),
-                kernel.published().state().revision());
+                kernel.members().membership(), kernel.published().state().revision());
     CompletableFuture<Void> created =
         host.initialUsers()
             .filter(_ -> mayClose)

@@ -68,7 +68,8 @@ final class FirstUseTest {
   enum Then {
     NOTHING,
     FAILED_START,
-    SERVES
+    SERVES,
+    SERVES_A_WRITE
   }
 
   record Row(Beginning beginning, Then then, Users users) {}
@@ -87,6 +88,9 @@ final class FirstUseTest {
         if (!beginning.hasServed) {
           rows.add(new Row(beginning, Then.SERVES, users));
         }
+      }
+      if (beginning == Beginning.NEW) {
+        rows.add(new Row(beginning, Then.SERVES_A_WRITE, Users.PASSWORD));
       }
       if (beginning != Beginning.JOINED) {
         rows.add(new Row(beginning, Then.FAILED_START, Users.PASSWORD));
@@ -149,8 +153,15 @@ final class FirstUseTest {
               .hasMessageContaining(
                   row.beginning().hasServed ? "the store is open" : "--max-request-bytes");
       case SERVES -> assertThat(isOpen()).isTrue();
+      case SERVES_A_WRITE -> {
+        try (EmbeddedServer server = start(directory.resolve("data"), options)) {
+          put(server);
+        }
+      }
     }
-    boolean hasServed = row.beginning().hasServed || row.then() == Then.SERVES;
+    // A store is not in use until it has had a key.
+    Then firstUse = row.beginning() == Beginning.NEW ? Then.SERVES_A_WRITE : Then.SERVES;
+    boolean hasServed = row.beginning().hasServed || row.then() == firstUse;
     boolean closes = !hasServed || row.users() == Users.USERS_FILE;
 
     for (int start = 0; start < 2; start++) {

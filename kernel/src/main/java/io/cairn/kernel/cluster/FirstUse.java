@@ -18,19 +18,18 @@ public final class FirstUse {
 
   private FirstUse() {}
 
-  /**
-   * Whether this member must regard its cluster as in use, as of the entries that it has applied.
-   */
-  public static boolean hasServed(Membership membership, long self, long revision) {
-    // Founders start in any order, and only one of them may have the password. So the others count
-    // only if the store has had a key.
-    boolean isBlank = revision == 1;
+  /** Whether the cluster is in use, as of the entries that this member has applied. */
+  public static boolean hasServed(Membership membership, long revision) {
+    // No client has data in a store that never had a key. Its founders start in any order, and
+    // perhaps only one of them has the password.
+    if (revision == 1) {
+      return false;
+    }
     if (membership.releases().isEmpty()) {
       // The attributes of a member are removed with it.
-      return !isBlank && !membership.removed().isEmpty();
+      return !membership.removed().isEmpty();
     }
     return membership.releases().stream()
-        .filter(release -> !isBlank || release.member() == self)
         .anyMatch(release -> !Feature.labelsOf(release.version()).contains(AWAITS_USERS));
   }
 
@@ -42,12 +41,11 @@ public final class FirstUse {
       return CompletableFuture.completedFuture(others);
     }
     // The new attributes replace this member's former ones, which may still be only in the log.
-    long self = context.options().memberId();
     return context
         .barrier()
         .pass()
         .thenApplyAsync(
-            state -> hasServed(members.membership(), self, state.revision()) ? others : labels,
+            state -> hasServed(members.membership(), state.revision()) ? others : labels,
             context.background()::execute);
   }
 }

@@ -16,7 +16,8 @@ final class FirstUseTest {
     "a founder was replaced, , 3.7.1+awaits-users, true, 9, false",
     "another founder has served, 3.7.1+awaits-users, 3.7.1, false, 2, true",
     "another founder of an empty store has no password, , 3.7.1, false, 1, false",
-    "this member has served an empty store, 3.7.1, , false, 1, true"
+    "this member has served an empty store, 3.7.1, , false, 1, false",
+    "this member has served a key, 3.7.1, , false, 2, true"
   })
   void attributesRecordTheUse(
       String name,
@@ -33,6 +34,6 @@ final class FirstUseTest {
       membership = membership.with(new Membership.Release(2, other, 1));
     }
 
-    assertThat(FirstUse.hasServed(membership, 1, revision)).as(name).isEqualTo(hasServed);
+    assertThat(FirstUse.hasServed(membership, revision)).as(name).isEqualTo(hasServed);
   }
 }
