@@ -26,7 +26,7 @@ const ERRORS = {
   'etcdserver: request timed out': ['timedOut',
     'The request timed out, and the Cluster page may show why. If it was a change, it may still have been applied, so check before you repeat it.'],
   'etcdserver: mvcc: required revision has been compacted': ['compacted', 'This revision has been compacted.'],
-  'etcdserver: requested lease not found': ['ended', 'The lease has ended.'],
+  'etcdserver: requested lease not found': ['ended', 'The lease has expired or was revoked.'],
   'etcdserver: mvcc: database space exceeded': ['full', 'The storage quota is full. The Cluster page shows what to do.'],
   'cairn: the key index has reached its memory limit': ['full'],
   'etcdserver: request is too large': [null, 'The request is larger than --max-request-bytes allows.'],

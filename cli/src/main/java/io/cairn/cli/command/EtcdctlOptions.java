@@ -4,6 +4,7 @@ package io.cairn.cli.command;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.ClientBuilder;
+import io.cairn.spi.store.Reason;
 import io.cairn.tls.ClientContexts;
 import io.cairn.tls.TlsOptions.Credentials;
 import java.io.Console;
@@ -108,7 +109,14 @@ public final class EtcdctlOptions {
         TLS_FILES.forEach(settings::remove);
       }
       return client.environment(settings).connect();
-    } catch (IOException | IllegalArgumentException | CairnException e) {
+    } catch (CairnException e) {
+      boolean mayBeSlow =
+          e.reason() instanceof Reason.NoLeader || e.reason() instanceof Reason.TimedOut;
+      throw new ToolException(
+          e.getMessage()
+              + (mayBeSlow ? "; check --endpoints, or wait longer with --dial-timeout" : ""),
+          e);
+    } catch (IOException | IllegalArgumentException e) {
       throw new ToolException(e.getMessage(), e);
     }
   }

@@ -45,7 +45,7 @@ record BurstTables(Report report, Instant now) {
     boolean isDated = rows.stream().allMatch(BurstTables::isDated);
     double highest = rows.stream().mapToDouble(row -> height(row, isDated)).max().orElse(1);
     report.table(
-        "%s over time: %s selected (>), %s shortly before, %s shortly after"
+        "%s over time: %s selected (>), %s before, %s after"
             .formatted(title, sum(around.selected()), sum(around.before()), sum(around.after())),
         2,
         List.of(
@@ -63,6 +63,16 @@ record BurstTables(Report report, Instant now) {
               took(row),
               Printable.of(row.key()));
         });
+    if (!rows.isEmpty()) {
+      report
+          .out()
+          .printf(
+              "Of %s revisions to each side, rows more than one minute away are left out: %s"
+                  + " earlier and %s later changes.%n",
+              number(SurroundingsReader.NEAR_REVISIONS),
+              number(around.farBefore()),
+              number(around.farAfter()));
+    }
   }
 
   private static double height(Burst row, boolean isRate) {

@@ -13,9 +13,17 @@ import java.util.Optional;
  *
  * @param cutAt the revision at which the history begins, if that is shortly before the selection;
  *     otherwise 0
+ * @param farBefore the number of changes that were read, but are too early for {@code before}
+ * @param farAfter likewise, the number of those too late for {@code after}
  */
 record Surroundings(
-    Span selection, List<Burst> before, List<Burst> selected, List<Burst> after, long cutAt) {
+    Span selection,
+    List<Burst> before,
+    List<Burst> selected,
+    List<Burst> after,
+    long cutAt,
+    long farBefore,
+    long farAfter) {
   /** The selection with the row before it. */
   Optional<Span> earlier() {
     return before.isEmpty()

@@ -12,6 +12,7 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyValue;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
 @OnLane("caller")
 final class SurroundingsReader implements HistoryVisitor {
   // A row is near the selection if it reaches within both distances.
-  private static final long NEAR_REVISIONS = 10_000;
+  static final long NEAR_REVISIONS = 10_000;
   private static final long NEAR_MILLIS = 60_000;
 
   private static final int SELECTED_ROWS = 6;
@@ -77,7 +78,9 @@ final class SurroundingsReader implements HistoryVisitor {
         before.reversed(),
         selected.listParts(SELECTED_ROWS).reversed(),
         after,
-        oldest > from && isNear(oldest, span.first()) ? oldest : 0);
+        oldest > from && isNear(oldest, span.first()) ? oldest : 0,
+        count(rows, row -> row.lastRevision() < span.first()) - Surroundings.count(before),
+        count(rows, row -> row.firstRevision() > span.last()) - Surroundings.count(after));
   }
 
   @Override
@@ -117,6 +120,10 @@ final class SurroundingsReader implements HistoryVisitor {
   private boolean isNear(long earlier, long later) {
     long age = times.ageMillis(earlier);
     return age == RevisionClock.UNKNOWN || age - times.ageMillis(later) <= NEAR_MILLIS;
+  }
+
+  private static long count(List<Burst> rows, Predicate<Burst> isCounted) {
+    return Surroundings.count(rows.stream().filter(isCounted).toList());
   }
 
   /** Keeps the nearest rows, which come first, and joins the others. */

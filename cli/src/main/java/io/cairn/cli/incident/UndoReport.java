@@ -109,7 +109,9 @@ record UndoReport(
     tables.list(
         "Puts",
         changes.puts(),
-        span -> "%s %d %s %d".formatted(REV, span.first() - 1, UNTIL, span.last()));
+        span ->
+            "%s %d %s %d %s"
+                .formatted(REV, span.first() - 1, UNTIL, span.last(), UndoOptions.REVERT_CHANGED));
     NextCommand next = given.without(LIST, UNTIL, LIMIT);
     if (!changes.puts().isEmpty()) {
       Burst row = newestSudden(changes.puts());
@@ -260,13 +262,12 @@ record UndoReport(
       report
           .out()
           .printf(
-              "%nAt the rate before and after, about %s of the selected changes may be routine,"
-                  + " like that of %s.%n",
-              number(around.routineInside()), Printable.of(around.before().getLast().key()));
+              "%nAt the rate before and after, about %s of the selected changes may be routine.%n",
+              number(around.routineInside()));
     }
     Function<Span, NextCommand> moved =
         span -> options.has(DELETED) ? same.with(DELETED, span) : between(same, span);
-    if (around.core().isPresent() || around.routineInside() > 0) {
+    if (around.selection().first() < around.selection().last()) {
       report
           .out()
           .println(
@@ -280,7 +281,10 @@ record UndoReport(
         .core()
         .ifPresent(row ->
             offer(
-                "Narrower, only the row of %s".formatted(number(row.changes())),
+                "Narrower, only the row of %s, without the other %s"
+                    .formatted(
+                        number(row.changes()),
+                        number(Surroundings.count(around.selected()) - row.changes())),
                 moved.apply(Span.of(row))));
   }
 
@@ -346,7 +350,7 @@ record UndoReport(
   }
 
   /** Keys are created before they are overwritten, and often in fewer and larger requests. */
-  private static Burst newestSudden(List<Burst> rows) {
+  static Burst newestSudden(List<Burst> rows) {
     ToDoubleFunction<Burst> pace =
         row -> Math.log((double) row.changes()) * row.changes() / (row.millis() + 1000.0);
     double highest = rows.stream().mapToDouble(pace).max().orElseThrow();

@@ -27,6 +27,7 @@ final class SurroundingsReaderTest {
     assertThat(around.after())
         .map(row -> Span.of(row).toString())
         .containsExactly("21", "22", "23", "24-26");
+    assertThat(around).returns(12L, Surroundings::farBefore).returns(14L, Surroundings::farAfter);
     assertThat(around.cutAt()).isZero();
   }
 
@@ -49,10 +50,10 @@ final class SurroundingsReaderTest {
         List.of(new Burst(21, 126, RevisionClock.UNKNOWN, RevisionClock.UNKNOWN, 106, Bytes.EMPTY));
     Span span = new Span(21, 126);
 
-    assertThat(new Surroundings(span, before, selected, after, 0))
+    assertThat(new Surroundings(span, before, selected, after, 0, 0, 0))
         .returns(6L, Surroundings::routineInside)
         .returns(false, Surroundings::lacksTimes);
-    assertThat(new Surroundings(span, List.of(), undated, List.of(), 0))
+    assertThat(new Surroundings(span, List.of(), undated, List.of(), 0, 0, 0))
         .returns(0L, Surroundings::routineInside)
         .returns(true, Surroundings::lacksTimes);
   }

@@ -32,6 +32,10 @@ public final class Bursts {
   /** Where times are unknown, this many revisions count as a pause. */
   private static final long PAUSE_REVISIONS = 100;
 
+  // A gap within a burst is unusual if it reaches this length and this multiple of the median.
+  private static final long UNUSUAL_MILLIS_MIN = 250;
+  private static final long UNUSUAL_FACTOR = 8;
+
   private static final Comparator<Gap> SHORTEST_FIRST =
       Comparator.comparingLong(Gap::millis).thenComparingLong(Gap::revisions);
 
@@ -105,11 +109,20 @@ public final class Bursts {
     return groups.reversed().values().stream().map(this::burst).toList();
   }
 
-  /** Like {@link #list}, but divides a single burst at its longest pause. */
+  /**
+   * Like {@link #list}, but divides a single burst at the first and the last of its unusually long
+   * gaps. They may enclose routine. An even burst stays whole.
+   */
   public List<Changes.Burst> listParts(int countMax) {
     List<Gap> gaps = gaps();
-    if (gaps.stream().allMatch(Gap::isWithinBurst)) {
-      gaps.stream().max(SHORTEST_FIRST).ifPresent(gap -> divideAt(gap.later().first));
+    if (!gaps.isEmpty() && gaps.stream().allMatch(Gap::isWithinBurst)) {
+      long median = gaps.stream().mapToLong(Gap::millis).sorted().toArray()[(gaps.size() - 1) / 2];
+      long least = Math.max(UNUSUAL_MILLIS_MIN, UNUSUAL_FACTOR * median);
+      List<Gap> unusual = gaps.stream().filter(gap -> gap.millis() >= least).toList();
+      if (!unusual.isEmpty()) {
+        divideAt(unusual.getFirst().later().first);
+        divideAt(unusual.getLast().later().first);
+      }
     }
     return list(countMax);
   }

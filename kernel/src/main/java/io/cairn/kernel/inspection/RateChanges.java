@@ -25,8 +25,8 @@ final class RateChanges {
   /** About seven times the variance that requests at random times have on this scale. */
   private static final double CHANGE_COST = 12;
 
-  /** Fewer long intervals are a client that stalls, and have no rate of their own. */
-  private static final int SLOW_INTERVALS_MIN = 3;
+  /** Fewer intervals, such as those of a client that stalls, have no rate of their own. */
+  private static final int INTERVALS_MIN = 3;
 
   /** A loop may be slower for this long, for example while it warms up. */
   private static final long SLOWDOWN_MILLIS_MAX = 5000;
@@ -48,7 +48,7 @@ final class RateChanges {
     BitSet changes = new BitSet();
     for (int i = 0; i < runs.size(); i++) {
       Run run = runs.get(i);
-      if (run.count() >= SLOW_INTERVALS_MIN && !isSlowdown(runs, i)) {
+      if (run.count() >= INTERVALS_MIN && !isSlowdown(runs, i)) {
         if (speedsUp(runs.subList(0, i + 1).reversed())) {
           changes.set(run.start());
         }
@@ -60,14 +60,20 @@ final class RateChanges {
     return changes;
   }
 
-  /** Whether a run is a short part of a burst: each neighbour is faster, or clearly slower. */
+  /**
+   * Whether a run is a short part of a burst: each neighbour has a higher rate, or a clearly lower
+   * one.
+   */
   private static boolean isSlowdown(List<Run> runs, int at) {
     return at > 0
         && at < runs.size() - 1
         && runs.get(at).millis() < SLOWDOWN_MILLIS_MAX
         && IntStream.of(at - 1, at + 1)
-            .map(i -> runs.get(i).level() - runs.get(at).level())
-            .allMatch(slower -> slower < 0 || slower >= CLEAR_LEVELS);
+            .mapToObj(runs::get)
+            .allMatch(other -> {
+              int slower = other.level() - runs.get(at).level();
+              return slower < 0 ? other.count() >= INTERVALS_MIN : slower >= CLEAR_LEVELS;
+            });
   }
 
   /** Whether the rate rises clearly after the first run, in one step or in several. */

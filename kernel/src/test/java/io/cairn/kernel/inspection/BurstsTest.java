@@ -69,10 +69,29 @@ final class BurstsTest {
   }
 
   @Test
-  void singleBurstHasTwoPartsAroundItsLongestPause() {
-    assertThat(paced(10, 2, 1, 300, 20, 2).listParts(6))
+  void fewQuickRequestsDoNotJoinRoutineToTheLoopAfterIt() {
+    assertThat(paced(3, 2, 9, 500, 41, 15).list(10).getFirst().changes()).isEqualTo(42);
+  }
+
+  @Test
+  void singleBurstIsDividedAroundItsUnusualGaps() {
+    assertThat(paced(10, 2, 1, 250, 20, 2).listParts(6))
         .map(Changes.Burst::changes)
         .containsExactly(21L, 10L);
+    assertThat(paced(30, 2, 9, 500, 41, 2).listParts(6))
+        .map(Changes.Burst::changes)
+        .containsExactly(42L, 8L, 30L);
+    assertThat(paced(10, 100, 1, 800, 20, 100).listParts(6)).hasSize(2);
+  }
+
+  @Test
+  void evenBurstHasOnePart() {
+    Bursts undated = new Bursts(_ -> RevisionClock.UNKNOWN);
+    LongStream.range(1, 49).forEach(revision -> undated.add(revision, () -> Bytes.EMPTY));
+
+    assertThat(undated.listParts(6)).hasSize(1);
+    assertThat(paced(10, 2, 1, 249, 20, 2).listParts(6)).hasSize(1);
+    assertThat(paced(10, 100, 1, 799, 20, 100).listParts(6)).hasSize(1);
   }
 
   /** Takes pairs of a number of revisions and the milliseconds before each. */

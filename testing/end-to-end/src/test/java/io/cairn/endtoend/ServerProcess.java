@@ -127,10 +127,17 @@ public final class ServerProcess implements AutoCloseable {
   public static Ended run(
       @Nullable Path folder, Map<String, String> environment, List<String> command)
       throws Exception {
+    return run(folder, environment, command, START_SECONDS_MAX);
+  }
+
+  /** Runs a command that may take longer than the start of a server. */
+  public static Ended run(
+      @Nullable Path folder, Map<String, String> environment, List<String> command, long secondsMax)
+      throws Exception {
     Process process = spawn(folder, environment, command);
     ServerOutput output = new ServerOutput(process, null);
     try {
-      if (!process.waitFor(START_SECONDS_MAX, TimeUnit.SECONDS)) {
+      if (!process.waitFor(secondsMax, TimeUnit.SECONDS)) {
         throw new AssertionError(command + " does not end:\n" + output.tail());
       }
       output.ended().get(STOP_SECONDS_MAX, TimeUnit.SECONDS);

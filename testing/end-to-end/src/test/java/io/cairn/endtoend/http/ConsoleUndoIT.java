@@ -40,6 +40,38 @@ final class ConsoleUndoIT extends UndoRules {
     assertThat(browser.text()).contains("key38");
   }
 
+  @Test
+  void drawingEstimatesTheRoutineOrSaysThatItHasNoTimes() throws Exception {
+    String draw =
+        """
+        const rows = (first, last) => [{first, last, count: last - first + 1, key: ''}];
+        const around = {before: rows(1, 20), selected: rows(21, 126), after: rows(127, 146), farBefore: 0, farAfter: 0};
+        return drawing({...around, timeAt: times({%s, coarse: 0})}, {first: 21, last: 126}).textContent;
+        """;
+
+    assertThat(
+            evaluate(
+                draw.formatted(
+                    "revisions: [1, 21, 126, 146], age_millis: [23000, 13000, 10000, 0]")))
+        .contains("about 6 of the selected")
+        .doesNotContain("unknown");
+    assertThat(evaluate(draw.formatted("revisions: [], age_millis: []")))
+        .contains("rates of these changes are unknown")
+        .doesNotContain("of the selected");
+  }
+
+  @Test
+  void onlyUnusualGapsDivideARow() throws Exception {
+    String divide =
+        """
+        const rows = Array.from({length: 30}, (_, i) => ({first: i + 1, last: i + 1}));
+        const cuts = (ages, coarse) => afterUnusualGaps(rows, times({revisions: [1, 11, 21, 31], age_millis: ages, coarse}));
+        return JSON.stringify([cuts([500, 250, 0, 0], 0), cuts([498, 249, 0, 0], 0), cuts([3000, 2000, 1000, 0], 3), cuts([], 0)]);
+        """;
+
+    assertThat(evaluate(divide)).isEqualTo("[[11,21],[],[],[]]");
+  }
+
   @Override
   String previewDeletions(String revisions, String namespace) throws Exception {
     open();
@@ -96,6 +128,16 @@ final class ConsoleUndoIT extends UndoRules {
   String previewReversal() throws Exception {
     browser.click("button", "Undo this");
     return await("Preview:");
+  }
+
+  /** A test cannot choose the times of a real member, so scripts give them to the page's code. */
+  private String evaluate(String script) throws Exception {
+    open();
+    return browser
+        .runWaiting(
+            "const {afterUnusualGaps, drawing, times} = await import('/console/surroundings.js');"
+                + script)
+        .getAsString();
   }
 
   private void open() throws Exception {

@@ -32,6 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Concurrent
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class IncidentIT {
+  /** One run reads hundreds of megabytes, on a machine that other tests share. */
+  private static final long RUN_SECONDS_MAX = 480;
+
   private HttpServer server;
   private CairnClient store;
   private Path directory;
@@ -169,7 +172,7 @@ final class IncidentIT {
       store.delete(Keys.prefix("/b/"));
 
       assertThat(run("undo /b/ --until now --apply --rev " + before))
-          .contains("has ended: 1", "election: 1");
+          .contains("was revoked: 1", "election: 1");
 
       assertThat(keys("/b/")).containsOnlyKeys("/b/alive");
       assertThat(store.get("/b/alive").orElseThrow().lease()).isEqualTo(alive.id());
@@ -310,8 +313,11 @@ final class IncidentIT {
                 "TMPDIR",
                 directory.toString(),
                 "ETCDCTL_DIAL_TIMEOUT",
-                "1m"),
-            command);
+                "1m",
+                "ETCDCTL_COMMAND_TIMEOUT",
+                "5m"),
+            command,
+            RUN_SECONDS_MAX);
     assertThat(ended.exitCode()).as("%s", ended.lines()).isEqualTo(exitCode);
     return String.join("\n", ended.lines());
   }

@@ -92,6 +92,28 @@ final class UndoCommandTest extends UndoRules {
   }
 
   @Test
+  void backupFromTheMidstOfAnAccidentSaysWhereTheRestIs() {
+    put("x", "a", "b", "c");
+    long first = delete("a");
+    long second = delete("b");
+    Path backup = directory.resolve("midst.db");
+    UndoRun.of(server, directory, "snapshot save " + backup).succeeded();
+    assertThat(undo("--deleted " + second).succeeded().output()).doesNotContain("lack the end");
+    store.compact(delete("c"));
+    assertThat(undo("--deleted " + first + " --backup " + backup).succeeded().output())
+        .doesNotContain("lack the end");
+
+    UndoRun preview = undo("--list --backup " + backup).follow("To preview");
+
+    assertThat(preview.output())
+        .contains("lack the end", "--backup alone", "rates of these changes are unknown")
+        .doesNotContain("Narrower");
+    preview.follow("To write").succeeded();
+    undo("--backup " + backup).follow("To write").succeeded();
+    assertThat(keys()).containsOnlyKeys("a", "b", "c");
+  }
+
+  @Test
   void jsonHasTheSurroundings() {
     put("x", "a", "b");
     long early = delete("a");
@@ -103,7 +125,8 @@ final class UndoCommandTest extends UndoRules {
   @Override
   String previewRowOfPuts(long revision) {
     UndoRun list = undo("");
-    assertThat(list.output()).contains("20  --rev %d --until %d".formatted(revision - 1, revision));
+    assertThat(list.output())
+        .contains("20  --rev %d --until %d --revert-changed".formatted(revision - 1, revision));
     return see(list.follow("To revert"));
   }
 

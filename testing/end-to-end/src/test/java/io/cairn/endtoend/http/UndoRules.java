@@ -115,12 +115,12 @@ abstract class UndoRules {
     long late = delete("late");
 
     assertThat(previewDeletions(Long.toString(accident), ""))
-        .contains("40 selected", "1 shortly before, 1 shortly after")
+        .contains("40 selected", "1 before, 1 after", "one minute", "0 earlier and 0 later")
         .containsPattern("before these revisions: 1\\s+" + prefix + "early\\s+at " + early)
         .containsPattern("after these revisions: 1\\s+" + prefix + "late\\s+at " + late);
-    assertThat(widen(false)).contains("to restore: 41", "1 shortly before, 0 shortly after");
+    assertThat(widen(false)).contains("to restore: 41", "1 before, 0 after");
     assertThat(narrow()).contains("to restore: 40");
-    assertThat(widen(true)).contains("to restore: 41", "0 shortly before, 1 shortly after");
+    assertThat(widen(true)).contains("to restore: 41", "0 before, 1 after");
     assertThat(store.list(Keys.prefix(prefix)).revision()).isEqualTo(late);
     write();
 
@@ -140,7 +140,7 @@ abstract class UndoRules {
     long accident = overwriteFlags();
 
     assertThat(previewRowOfPuts(accident))
-        .contains("to revert: 19", "changed since: 1", "20 selected", "3 shortly after");
+        .contains("to revert: 19", "changed since: 1", "20 selected", "3 after");
     write();
 
     assertOnlyTheFlagsAreReverted();
@@ -291,7 +291,7 @@ abstract class UndoRules {
         assertThat(previewAccident()).contains("to restore: 2", "named after their lease");
       }
 
-      assertThat(write()).contains("lease has ended: 1");
+      assertThat(write()).contains("expired or was revoked: 1");
 
       assertThat(keys()).containsOnlyKeys("alive");
     }
