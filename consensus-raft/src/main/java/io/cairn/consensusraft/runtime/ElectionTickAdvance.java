@@ -23,6 +23,9 @@ import java.util.List;
  * shortest timeout. This happens only once after each start, because in later elections, the
  * previous leader may still be alive. The random part of the timeout is not skipped. Otherwise
  * members that start together would all campaign at once.
+ *
+ * <p>A member cannot hear a leader during its {@code PeerInquiry}, so the two ticks begin after
+ * that. The time of the inquiry counts toward the random part.
  */
 @OnLane("raft")
 final class ElectionTickAdvance {
@@ -39,6 +42,8 @@ final class ElectionTickAdvance {
 
   private final PeerNetwork network;
   private final EventLog events;
+  private int postponedTicks;
+  private boolean hasAdvanced;
   private boolean over;
 
   /** Creates an instance for a member whose shortest election timeout is {@code electionTicks}. */
@@ -66,9 +71,21 @@ final class ElectionTickAdvance {
     RoleView role = core.role();
     if (role.leader() != 0) {
       over = true;
+    } else if (hasAdvanced) {
+      if (core.ticksOfSilence() + 1 >= silentTicks + TICKS_LEFT) {
+        over = true;
+        skipTicks(postponedTicks, inputs);
+      }
     } else if (role.kind() != RoleKind.LEADER && reachesMajority()) {
-      over = true;
+      hasAdvanced = true;
       skipTicks(silentTicks - (core.ticksOfSilence() + 1), inputs);
+    }
+  }
+
+  /** Takes the place of {@link #tick} while the member cannot hear a leader. */
+  void postpone() {
+    if (reachesMajority()) {
+      postponedTicks++;
     }
   }
 

@@ -88,7 +88,9 @@ final class PeerMessageHandler {
     switch (message) {
       case PeerMessage.Raft raft -> {
         incarnationGuard.check(raft.message());
-        if (inquiry.isOver() && !incarnationGuard.isRefused()) {
+        if (!inquiry.isOver()) {
+          inquiry.holdBack(raft.message());
+        } else if (!incarnationGuard.isRefused()) {
           inputs.add(new Input.Receive(raft.message()));
         }
       }

@@ -262,8 +262,13 @@ final class RaftLoop {
       inquiry.tick();
       if (inquiry.isOver()) {
         electionTickAdvance.tick(ticked);
+      } else {
+        electionTickAdvance.postpone();
       }
       incarnationGuard.tick(ticked);
+      if (!incarnationGuard.isRefused()) {
+        inquiry.release(ticked);
+      }
       run(ticked);
     }
     logSealer.tick(core.role().commit());

@@ -56,8 +56,8 @@ final class ElectionTickAdvanceTest {
   }
 
   /**
-   * The third member is down, so {@code PeerInquiry} may drop the first campaign. The bound allows
-   * for that half timeout, the longest timeout after it, and the votes.
+   * The third member is down, so {@code PeerInquiry} takes its full time. The bound allows only for
+   * the random part of the timeout, the two remaining ticks, and the votes.
    */
   @ParameterizedTest(name = "-Dcairn.seed={0}")
   @MethodSource("io.cairn.conformancetests.Seeds#ofThisRun")
@@ -77,7 +77,7 @@ final class ElectionTickAdvanceTest {
 
       assertThat(cluster.member(2).log.messages()).anyMatch(line -> line.contains("fast-forward"));
       assertThat(cluster.world.nanos() - begun)
-          .isLessThan((RaftCluster.ELECTION_MILLIS * 5 / 2 + 100) * 1_000_000L);
+          .isLessThan((RaftCluster.ELECTION_MILLIS + 300) * 1_000_000L);
     }
   }
 
@@ -131,6 +131,17 @@ final class ElectionTickAdvanceTest {
     assertThat(before + passedOver).isEqualTo(7);
     assertThat(afterOne).isEqualTo(RoleKind.FOLLOWER);
     assertThat(afterTwo).isEqualTo(RoleKind.PRE_CANDIDATE);
+  }
+
+  @Test
+  void postponedTicksAreSkippedOnlyAfterALeaderCouldBeHeard() {
+    electionTickAdvance.postpone();
+    network.endpoint(2);
+    network.connectAll();
+    electionTickAdvance.postpone();
+    electionTickAdvance.postpone();
+
+    assertThat(List.of(tick(), tick(), tick(), tick())).containsExactly(7, 0, 2, 0);
   }
 
   @Test
