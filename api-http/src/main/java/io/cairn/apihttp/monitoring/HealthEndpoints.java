@@ -107,13 +107,25 @@ public final class HealthEndpoints {
    */
   private Map<String, Check> readiness() {
     Map<String, Check> checks = new LinkedHashMap<>(ready);
-    plugins.health().keySet().forEach(name -> checks.putIfAbsent(name, _ -> failureOfPlugin(name)));
+    // The first of these checks asks all plugins again, after the read.
+    Map<String, List<HealthCheck.Problem>> latest = new LinkedHashMap<>();
+    for (String name : plugins.health().keySet()) {
+      checks.putIfAbsent(
+          name,
+          _ -> {
+            if (latest.isEmpty()) {
+              latest.putAll(plugins.health());
+            }
+            return failureAmong(latest.getOrDefault(name, List.of()));
+          });
+    }
     return checks;
   }
 
-  private CompletionStage<@Nullable String> failureOfPlugin(String name) {
+  private static CompletionStage<@Nullable String> failureAmong(
+      List<HealthCheck.Problem> problems) {
     String text =
-        plugins.health().getOrDefault(name, List.of()).stream()
+        problems.stream()
             .filter(problem -> problem.severity() == HealthCheck.Severity.FAILURE)
             .map(problem -> problem.what() + " " + problem.remedy())
             .collect(Collectors.joining(" "))
