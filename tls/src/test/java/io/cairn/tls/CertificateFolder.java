@@ -39,9 +39,14 @@ record CertificateFolder(Path folder) {
    * trusted}.
    */
   CertificateFolder write(CertificateAuthority issuer, CertificateAuthority... trusted) {
+    return write(COMMON_NAME, issuer, trusted);
+  }
+
+  CertificateFolder write(
+      String name, CertificateAuthority issuer, CertificateAuthority... trusted) {
     try {
       Files.createDirectories(folder);
-      issuer.issue(COMMON_NAME, HOSTS, Purpose.MEMBER, 10).write(certificate(), key());
+      issuer.issue(name, HOSTS, Purpose.MEMBER, 10).write(certificate(), key());
       trust(trusted);
       return this;
     } catch (IOException e) {

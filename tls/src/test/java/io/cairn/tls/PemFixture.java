@@ -31,7 +31,8 @@ final class PemFixture implements TlsFixture {
 
   @Override
   public TlsProvider stranger() {
-    return provider(new CertificateFolder(folder.resolve("foreign")).write(FOREIGN, OWN, FOREIGN));
+    return provider(
+        new CertificateFolder(folder.resolve("foreign")).write("stranger", FOREIGN, OWN, FOREIGN));
   }
 
   @Override

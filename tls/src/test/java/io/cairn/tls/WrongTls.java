@@ -6,7 +6,9 @@ import io.cairn.spi.tls.TlsEngines;
 import io.cairn.spi.tls.TlsIdentity;
 import io.cairn.spi.tls.TlsProvider;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
@@ -23,6 +25,7 @@ record WrongTls(TlsFixture right, Flaw flaw) implements TlsFixture {
     K4_TAKES_ANY_HOST,
     K5_DELEGATES_NOTHING,
     K6_INVENTS_NAMES,
+    K6_REMEMBERS_THE_NAME_OF_A_HOST,
     K7_NEVER_RELOADS,
     K7_KEEPS_THE_OUTGOING_CERTIFICATE
   }
@@ -72,6 +75,7 @@ record WrongTls(TlsFixture right, Flaw flaw) implements TlsFixture {
     private final TlsProvider.Role role;
     private final TlsEngines engines;
     private final SSLEngine shared;
+    private final Map<String, TlsIdentity> byHost = new HashMap<>();
 
     WrongEngines(TlsProvider.Role role, TlsEngines engines) {
       this.role = role;
@@ -102,6 +106,11 @@ record WrongTls(TlsFixture right, Flaw flaw) implements TlsFixture {
 
     @Override
     public Optional<TlsIdentity> identify(SSLSession session) {
+      if (flaw == Flaw.K6_REMEMBERS_THE_NAME_OF_A_HOST) {
+        return engines
+            .identify(session)
+            .map(own -> byHost.computeIfAbsent(session.getPeerHost(), _ -> own));
+      }
       return flaw == Flaw.K6_INVENTS_NAMES
           ? Optional.of(new TlsIdentity("root", List.of()))
           : engines.identify(session);

@@ -134,6 +134,9 @@ public abstract class DecoratorConformance {
         List.of(
             new Mutation.Put(TABLE, key, Bytes.of(large)),
             new Mutation.Put(META, key, Bytes.of(large))));
+    // A busy server commits this many bytes, or this many records, at once.
+    batches.add(Collections.nCopies(65, new Mutation.Put(TABLE, key, Bytes.of(new byte[1 << 20]))));
+    batches.add(Collections.nCopies(140_000, new Mutation.Put(TABLE, key, key)));
     try (StorageEngine engine = open()) {
       for (List<Mutation> batch : batches) {
         engine.commit(ROWS.subList(0, 2));
@@ -141,14 +144,16 @@ public abstract class DecoratorConformance {
         backend.calls.clear();
 
         engine.commit(batch);
-        assertThat(count("commit")).as("the commits for one batch").isOne();
+        assertThat(count("commit"))
+            .as("the commits for one batch of %d mutations", batch.size())
+            .isOne();
         engine.barrier();
         engine.reclaim();
 
         assertThat(backend.calls)
             .as(
                 "the calls for a batch of %s, a barrier and a reclaim",
-                batch.stream().map(each -> each.getClass().getSimpleName()).toList())
+                batch.stream().map(each -> each.getClass().getSimpleName()).limit(2).toList())
             .containsSubsequence("commit", "barrier", "reclaim");
       }
     }

@@ -134,7 +134,9 @@ public final class FixtureJars {
 
   private static CannotRunException cannotCreate(String fixture, Throwable cause) {
     String hint =
-        cause instanceof NoClassDefFoundError ? "; add the missing library with '--jar'" : "";
+        cause instanceof NoClassDefFoundError
+            ? "; add the missing library with '--jar' (Cairn's own are in its directory 'lib')"
+            : "";
     String reason = cause.toString().lines().findFirst().orElse("");
     return new CannotRunException(
         "the fixture '%s' failed before the first test: %s%s".formatted(fixture, reason, hint),

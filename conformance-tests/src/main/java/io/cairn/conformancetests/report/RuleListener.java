@@ -94,15 +94,19 @@ final class RuleListener implements TestExecutionListener {
 
   /** Whether the test with this unique id should still run. */
   synchronized boolean wants(String test) {
-    if (selection.failsFast()
-        && results().stream()
-            .anyMatch(
-                each -> each.outcome() == Outcome.FAILED && each.rule().demand() == Demand.MUST)) {
+    if (hasStopped()) {
       return false;
     }
     return selection.rules().isEmpty()
         || rules(Objects.requireNonNull(plan).getTestIdentifier(UniqueId.parse(test))).stream()
             .anyMatch(selection::wants);
+  }
+
+  private boolean hasStopped() {
+    return selection.failsFast()
+        && results().stream()
+            .anyMatch(
+                each -> each.outcome() == Outcome.FAILED && each.rule().demand() == Demand.MUST);
   }
 
   private void remarked(TestIdentifier test, Remark remark, String text) {
@@ -119,7 +123,9 @@ final class RuleListener implements TestExecutionListener {
   @Override
   public synchronized void executionStarted(TestIdentifier test) {
     TestPlan present = plan;
-    if (present == null || (!isClass(test) && System.nanoTime() - shownAt < SILENCE_NANOS_MAX)) {
+    if (present == null
+        || (!isClass(test) && System.nanoTime() - shownAt < SILENCE_NANOS_MAX)
+        || hasStopped()) {
       return;
     }
     shownAt = System.nanoTime();

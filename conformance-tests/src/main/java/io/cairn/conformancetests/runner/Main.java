@@ -39,6 +39,9 @@ public final class Main {
    * tests could not be run.
    */
   public static void main(String[] arguments) {
-    System.exit(new Runner(COMMANDS, System.out, System.err).run(List.of(arguments)));
+    int code = new Runner(COMMANDS, System.out, System.err).run(List.of(arguments));
+    // The verdict stays the last line, although plugins notice that the exit removes their files.
+    System.err.close();
+    System.exit(code);
   }
 }

@@ -11,19 +11,23 @@ import io.cairn.conformancetests.report.Remark;
 import io.cairn.conformancetests.report.RuleExplainer;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.tls.TlsEngines;
+import io.cairn.spi.tls.TlsIdentity;
 import io.cairn.spi.tls.TlsProvider;
 import io.cairn.spi.tls.TlsProvider.Role;
 import java.io.IOException;
 import java.security.cert.Certificate;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -241,6 +245,43 @@ public abstract class TlsConformance {
           });
     }
 
+    @Test
+    void clientsFromOneAddressKeepTheirOwnIdentities(TestReporter reporter) throws Exception {
+      TlsFixture fixture = fixture();
+      TlsProvider stranger = fixture.stranger();
+      TlsProvider provider = fixture.provider();
+      if (!fixture.renew(provider, TlsFixture.Renewal.TRUST)) {
+        Remark.NOT_TRIED.publish(reporter, "two identities (they need the renewal TRUST)");
+        return;
+      }
+      TlsEngines engines = provider.open(Role.CLIENT_LISTENER);
+      List<SSLSession> sessions = new ArrayList<>();
+      for (TlsProvider client : List.of(provider, stranger)) {
+        SSLEngine listener = engines.engine(ADDRESS, PORT);
+        try {
+          var _ = new EnginePair(dial(client, "localhost"), listener).exchange("hello");
+        } catch (SSLException e) {
+          // The tests of K4 and K7 judge whom a listener trusts.
+          throw Remark.NOT_TRIED.abort("two identities (" + e.getMessage() + ")");
+        }
+        sessions.add(listener.getSession());
+      }
+      String subject = sessions.getLast().getPeerPrincipal().getName();
+      if (subject.contains(fixture().commonName())
+          || subject.equals(sessions.getFirst().getPeerPrincipal().getName())) {
+        Remark.NOT_TRIED.publish(
+            reporter, "two identities (give the fixture's stranger another common name)");
+        return;
+      }
+
+      assertThat(engines.identify(sessions.getFirst()).map(TlsIdentity::commonName))
+          .as("the first of two clients from one address")
+          .hasValue(fixture().commonName());
+      assertThat(engines.identify(sessions.getLast()).map(TlsIdentity::commonName))
+          .as("the second client, whose certificate has another name")
+          .isNotEqualTo(Optional.of(fixture().commonName()));
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"CLIENT_LISTENER", "PEER_LISTENER"})
     void sessionWithoutVerifiedCertificateHasNoIdentity(Role role) throws Exception {
@@ -289,7 +330,7 @@ public abstract class TlsConformance {
           trusts ? List.of(first) : List.of(first, TlsFixture.Renewal.CERTIFICATE)) {
         if (!fixture.renew(provider, renewal)) {
           Remark.NOT_TRIED.publish(
-              reporter, "the renewal " + renewal + " (the fixture cannot make it)");
+              reporter, "the renewal " + renewal + " (the fixture's method renew returns false)");
           return;
         }
         for (Role role : Role.values()) {

@@ -14,7 +14,8 @@ public interface TlsFixture {
 
   /**
    * Returns a provider like {@link #provider}, but with a certificate from a second CA. The
-   * returned provider trusts both CAs, whereas {@link #provider} does not trust the second CA.
+   * returned provider trusts both CAs, whereas {@link #provider} does not trust the second CA. Its
+   * common name should differ too.
    */
   TlsProvider stranger();
 

@@ -109,8 +109,8 @@ public abstract class ClientTransportConformance extends TransportSuite {
     InetSocketAddress address = start(transport(), TransportOptions.DEFAULT);
     ClientTransportFixture.Client reader = connect(address);
 
-    assertFails(put(connect(address), "v"));
-    assertFails(inBackground(() -> reader.get("k")));
+    assertFails("a put that the store refuses", put(connect(address), "v"));
+    assertFails("a get that the store refuses", inBackground(() -> reader.get("k")));
 
     for (StubStore.Asked asked : List.of(store.nextAsked(), store.nextAsked())) {
       assertThat(asked.caller())
@@ -175,7 +175,9 @@ public abstract class ClientTransportConformance extends TransportSuite {
     ClientTransportFixture.Client later = connect(address);
     assertToken(later, null);
     // A protocol may check the password only with the next request.
-    assertFails(inBackground(() -> later.logIn("bob", "wrong") && later.get("k").isEmpty()));
+    assertFails(
+        "a login of bob with a wrong password, after one with the right password",
+        inBackground(() -> later.logIn("bob", "wrong") && later.get("k").isEmpty()));
   }
 
   @Test
@@ -236,6 +238,7 @@ public abstract class ClientTransportConformance extends TransportSuite {
     assertThat(call).succeedsWithin(timeout);
     assertThat(draining.join(timeout)).as("drain returns").isTrue();
     assertFails(
+        "a call after drain",
         inBackground(() -> {
           try (ClientTransportFixture.Client late = fixture().connect(address)) {
             return late.get("k");
@@ -257,7 +260,7 @@ public abstract class ClientTransportConformance extends TransportSuite {
     transport.stop();
 
     assertThat(returned).as("drain returns").isTrue();
-    assertFails(call);
+    assertFails("a call that is in flight at stop", call);
     assertFree(address);
   }
 
@@ -289,7 +292,7 @@ public abstract class ClientTransportConformance extends TransportSuite {
     InetSocketAddress address = start(transport(), SMALL);
     int limit = SMALL.requestBytesMax() + TransportOptions.FRAMING_BYTES;
 
-    assertFails(put(connect(address), "x".repeat(limit + 1)));
+    assertFails("a put above the size limit", put(connect(address), "x".repeat(limit + 1)));
 
     assertThat(store.isUndisturbed()).isTrue();
     assertThat(put(connect(address), "x".repeat(SMALL.requestBytesMax() / 2)))
@@ -328,9 +331,9 @@ public abstract class ClientTransportConformance extends TransportSuite {
     }
   }
 
-  private void assertFails(Future<?> call) {
+  private void assertFails(String what, Future<?> call) {
     assertThatThrownBy(
-            () -> call.get(timeout.toMillis(), TimeUnit.MILLISECONDS), "the call must fail")
+            () -> call.get(timeout.toMillis(), TimeUnit.MILLISECONDS), "%s must fail", what)
         .isInstanceOf(ExecutionException.class);
   }
 

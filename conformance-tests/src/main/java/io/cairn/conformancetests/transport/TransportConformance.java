@@ -106,7 +106,7 @@ public abstract class TransportConformance extends TransportSuite {
 
   @Nested
   @TestsRule(TransportRules.T1)
-  @DisplayName("T1 a transport decodes and encodes, and checks nothing")
+  @DisplayName("T1 a transport passes on each request with its credentials, and checks nothing")
   class Decoding {
     @Test
     void everyMethodCarriesItsOwnCallerAndRefusal(TestReporter reporter) throws IOException {

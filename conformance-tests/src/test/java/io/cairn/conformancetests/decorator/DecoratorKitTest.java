@@ -48,8 +48,14 @@ final class DecoratorKitTest extends WrongPlugins {
   }
 
   @Test
+  void splittingOnlyLargeBatchesBreaksD3() {
+    assertThat(broken((backend, options) -> new Splitting(backend.open(options), 100_000)))
+        .contains("D3");
+  }
+
+  @Test
   void splittingABatchBreaksD3() {
-    assertThat(broken((backend, options) -> new Splitting(backend.open(options))))
+    assertThat(broken((backend, options) -> new Splitting(backend.open(options), 1)))
         .contains("D3")
         .isSubsetOf("D1", "D3");
   }
@@ -130,11 +136,13 @@ final class DecoratorKitTest extends WrongPlugins {
     }
   }
 
-  private record Splitting(StorageEngine delegate) implements ForwardingEngine {
+  private record Splitting(StorageEngine delegate, int rowsMax) implements ForwardingEngine {
     @Override
     public void commit(List<Mutation> batch) {
-      delegate.commit(batch.subList(0, 1));
-      delegate.commit(batch.subList(1, batch.size()));
+      delegate.commit(batch.subList(0, Math.min(rowsMax, batch.size())));
+      if (batch.size() > rowsMax) {
+        delegate.commit(batch.subList(rowsMax, batch.size()));
+      }
     }
 
     @Override

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cairn.conformancetests.plugin.FixedSettings;
 import io.cairn.conformancetests.tls.TlsConformance;
 import io.cairn.conformancetests.tls.TlsFixture;
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.tls.TlsIdentity;
 import io.cairn.spi.tls.TlsProvider;
 import io.cairn.tls.CertificateAuthority;
@@ -27,6 +29,9 @@ final class SanTlsTest extends TlsConformance implements TlsFixture {
 
   @TempDir Path scratch;
 
+  private int opened;
+  private int renewable;
+
   @Test
   void alternativeNameStandsInForAMissingCommonName() {
     assertThat(SanTls.named(new TlsIdentity("", List.of("shop"))).commonName()).isEqualTo("shop");
@@ -39,6 +44,7 @@ final class SanTlsTest extends TlsConformance implements TlsFixture {
 
   @Override
   public TlsProvider provider() {
+    renewable = opened + 1;
     return open(OWN, "cert");
   }
 
@@ -57,15 +63,36 @@ final class SanTlsTest extends TlsConformance implements TlsFixture {
     return "member";
   }
 
+  @Override
+  public boolean renew(TlsProvider provider, Renewal renewal) throws IOException {
+    Path files = scratch.resolve("pem" + renewable);
+    switch (renewal) {
+      case CERTIFICATE -> issue(OWN, files);
+      case TRUST -> trust(FOREIGN, files);
+      case INVALID -> Files.writeString(files.resolve("cert"), "none");
+    }
+    provider.refresh();
+    return true;
+  }
+
+  private void issue(CertificateAuthority issuer, Path files) throws IOException {
+    String name = issuer.equals(OWN) ? commonName() : "stranger";
+    issuer
+        .issue(name, List.of("localhost", "127.0.0.1"), Purpose.MEMBER, 30)
+        .write(files.resolve("cert"), files.resolve("key"));
+  }
+
+  private static void trust(CertificateAuthority other, Path files) throws IOException {
+    var trusted = List.of(OWN.material().certificate(), other.material().certificate());
+    new KeyMaterial(OWN.material().key(), trusted)
+        .write(files.resolve("ca"), files.resolve("ca-key"));
+  }
+
   private TlsProvider open(CertificateAuthority issuer, String certificateFile) {
     try {
-      Path files = Files.createTempDirectory(scratch, "pem");
-      issuer
-          .issue(commonName(), List.of("localhost", "127.0.0.1"), Purpose.MEMBER, 30)
-          .write(files.resolve("cert"), files.resolve("key"));
-      var trusted = List.of(OWN.material().certificate(), issuer.material().certificate());
-      new KeyMaterial(OWN.material().key(), trusted)
-          .write(files.resolve("ca"), files.resolve("ca-key"));
+      Path files = Files.createDirectories(scratch.resolve("pem" + ++opened));
+      issue(issuer, files);
+      trust(issuer, files);
       Map<String, String> options = new HashMap<>();
       for (String prefix : List.of("", "peer-")) {
         options.put(prefix + "cert-file", files.resolve(certificateFile).toString());
@@ -74,9 +101,27 @@ final class SanTlsTest extends TlsConformance implements TlsFixture {
         options.put(prefix + "client-cert-auth", "true");
       }
       var plugin = new SanTls();
-      return plugin.create(FixedSettings.context(plugin, options));
+      return plugin.create(FixedSettings.context(plugin, options, new AtOnce("test")));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Has no threads and no timers, so that a refresh has ended when it returns. */
+  private record AtOnce(String name) implements Scheduler, Lane {
+    @Override
+    public Lane lane(String name) {
+      return new AtOnce(name);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      task.run();
+    }
+
+    @Override
+    public Cancellable after(long delayNanos, Lane lane, Runnable task) {
+      return () -> {};
     }
   }
 }
