@@ -362,6 +362,34 @@ final class StreamCallsTest {
   }
 
   @Test
+  void renewalsOfOneStreamOverlapUpToALimit() throws Exception {
+    CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
+    store.keepAlive =
+        (_, id) -> {
+          long ttl = confirmed.isDone() ? 20 : 10;
+          return confirmed.thenApply(_ -> new KeptAlive(ScriptedStore.HEADER, id, ttl));
+        };
+    Heard<LeaseKeepAliveRequest, LeaseKeepAliveResponse> heard = new Heard<>(false);
+    StreamObserver<LeaseKeepAliveRequest> requests = LeaseGrpc.newStub(fixture.channel()).leaseKeepAlive(heard);
+
+    for (long id = 1; id <= 300; id++) {
+      requests.onNext(LeaseKeepAliveRequest.newBuilder().setID(id).build());
+    }
+    requests.onCompleted();
+    for (long id = 1; id <= 256; id++) {
+      assertThat(store.nextAsked().request()).isEqualTo(id);
+    }
+    confirmed.complete(true);
+
+    for (long id = 1; id <= 300; id++) {
+      LeaseKeepAliveResponse response = heard.next();
+      assertThat(response.getID()).isEqualTo(id);
+      assertThat(response.getTTL()).isEqualTo(id <= 256 ? 10 : 20);
+    }
+    assertThat(heard.end().isOk()).isTrue();
+  }
+
+  @Test
   void refusedRenewalEndsTheStream() throws Exception {
     store.keepAlive =
         (caller, id) -> CompletableFuture.failedFuture(new StoreException(new Reason.NoLeader()));

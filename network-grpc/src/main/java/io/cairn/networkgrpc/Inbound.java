@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 @OnLane("peer-network")
 final class Inbound implements BatchStream.Receiver {
   private static final int REQUESTS_IN_FLIGHT_MAX = 256;
+private static final int REPORTS_PER_SILENCE = 10;
 
   private final PeerEnvironment environment;
   private final Peer peer;
@@ -34,6 +35,7 @@ final class Inbound implements BatchStream.Receiver {
   private boolean isOpened;
   private boolean isClosed;
   private int inFlight;
+private long nextReportNanos;
 
   /**
    * Takes over {@code stream}.
@@ -52,6 +54,7 @@ final class Inbound implements BatchStream.Receiver {
     this.peer = peer;
     this.channel = channel;
     this.stream = stream;
+this.nextReportNanos = environment.time().nanos();
     this.batches = new BatchStream(stream, environment.options(), this);
     stream.listen(batches);
   }
@@ -78,6 +81,12 @@ final class Inbound implements BatchStream.Receiver {
 
   @Override
   public void buffering() {
+    peer.heard();
+    long now = environment.time().nanos();
+    if (channel == Channel.CONSENSUS && now - nextReportNanos >= 0) {
+      nextReportNanos = now + environment.options().silenceMillis() * 1_000_000L / REPORTS_PER_SILENCE;
+      environment.callbacks().watcher.receiving(peer.id());
+    }
     whenBuffering.accept(this);
   }
 

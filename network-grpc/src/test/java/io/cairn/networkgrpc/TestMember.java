@@ -28,7 +28,8 @@ final class TestMember implements AutoCloseable {
   static final long CLUSTER = 0xc1;
 
   final Events events = new Events();
-  final BlockingQueue<Long> gone = new LinkedBlockingQueue<>();
+  final BlockingQueue<Long> receiving = new LinkedBlockingQueue<>();
+final BlockingQueue<Long> gone = new LinkedBlockingQueue<>();
   final GrpcPeerNetwork network;
   final PeerIdentity self;
   private final RealTime time = new RealTime();
@@ -140,7 +141,12 @@ final class TestMember implements AutoCloseable {
     }
 
     @Override
-    public void gone(long member) {
+public void receiving(long member) {
+receiving.add(member);
+}
+
+@Override
+public void gone(long member) {
       gone.add(member);
     }
 

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc.service;
 
+import io.cairn.spi.memory.MemoryCharge;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CompletableFuture;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import io.cairn.apigrpc.call.CallEnvironment;
 import io.cairn.apigrpc.call.EventLoopCall;
 import io.cairn.apigrpc.wire.LeaseMessages;
@@ -18,25 +23,28 @@ import org.jspecify.annotations.Nullable;
 /**
  * A stream of lease renewals: one response per request, in order.
  *
- * <p>The next request is read only after the client has accepted the previous response, so no queue
- * is needed. The stream ends when the client half-closes it, or when a request is refused.
+ * <p>Renewals overlap, because each waits for a round trip between members, and a client sends those of all its sessions on one stream. The stream ends when the client half-closes it, or when a request is refused.
  */
 final class KeepAliveCall extends EventLoopCall
-    implements BiConsumer<LeaseService.@Nullable KeptAlive, @Nullable Throwable>,
-        CallEnvironment.EndlessCall {
+    implements CallEnvironment.EndlessCall {
 
   /** The Go client pauses this long before it opens the next stream for its sessions. */
   private static final long PAUSE_NANOS = 500_000_000;
 
+  /** Further requests stay unread, as they do while the client takes no responses. */
+  private static final int PENDING_MAX = 256;
+
+  /** What the store holds for a waiting renewal. */
+  private static final int RENEWAL_BYTES = 1024;
+
+  private record Renewal(long id, CompletableFuture<LeaseService.KeptAlive> result) {}
+
   private final LeaseService.@Nullable Renewals renewals;
+  private final Queue<Renewal> pending = new ArrayDeque<>(1);
+  private final MemoryCharge charge = memory().newLastingCharge();
 
-  /**
-   * The result of the renewal. The thread that completes the renewal sets this field, and then
-   * schedules this call on the event loop.
-   */
-  private LeaseService.@Nullable KeptAlive deliveredResponse;
-
-  private @Nullable Throwable deliveredRefusal;
+  /** Whether this call is in the loop's queue. Any thread sets this flag, and the loop clears it. */
+  private final AtomicBoolean isQueued = new AtomicBoolean();
 
   /**
    * Whether the transport is draining. The thread that starts the drain sets this flag, and the
@@ -44,10 +52,10 @@ final class KeepAliveCall extends EventLoopCall
    */
   private volatile boolean draining;
 
-  /** The latest renewal of a Go client. The loop writes this, and the store reads it. */
+  /** The renewal of a Go client whose turn it is. The loop writes this, and the store reads it. */
   private volatile @Nullable Attempt attempt;
 
-  private boolean renewing;
+  private boolean isSentAway;
   private boolean readNext;
   private boolean endOfRequests;
 
@@ -84,59 +92,54 @@ final class KeepAliveCall extends EventLoopCall
       return;
     }
     long id = LeaseMessages.keepAlive(message);
+    if (pending.isEmpty()) {
+      beginAttempt(id);
+    }
+    var result = (traced == null ? open.keepAlive(id) : traced.serve(id, () -> open.keepAlive(id))).toCompletableFuture();
+    int bytes = pending.isEmpty() ? 0 : RENEWAL_BYTES; // The stream's own charge covers one.
+    charge.add(bytes);
+    pending.add(new Renewal(id, result));
+    readNext = true;
+    var _ = result.whenComplete((_, _) -> {
+      charge.add(-bytes);
+      wake();
+    });
+    wake();
+  }
+
+  private void beginAttempt(long id) {
     if (isFromGoClient) {
       attempt = Attempt.begin(environment.pacer(), Long.hashCode(id), Long.MAX_VALUE);
     }
-    renewing = true;
-    var _ =
-        (traced == null ? open.keepAlive(id) : traced.serve(id, () -> open.keepAlive(id)))
-            .whenComplete(this);
   }
 
-  @Override
-  public void accept(LeaseService.@Nullable KeptAlive response, @Nullable Throwable refusal) {
-    deliveredResponse = response;
-    deliveredRefusal = refusal;
-    loop.add(this);
+  private void wake() {
+    if (isQueued.compareAndSet(false, true)) {
+      loop.add(this);
+    }
   }
 
   @Override
   public void halfClosed() {
     endOfRequests = true;
-    if (!renewing) {
-      closeOk();
-    }
+    wake();
   }
 
   @Override
   public void drain() {
     draining = true;
-    loop.execute(this::endIfDraining);
-  }
-
-  private void endIfDraining() {
-    if (draining && !renewing) {
-      fail(new StoreException(new Reason.Stopped()));
-    }
+    wake();
   }
 
   @Override
   public void takeDelivery() {
-    LeaseService.KeptAlive response = deliveredResponse;
-    Throwable refusal = deliveredRefusal;
-    deliveredResponse = null;
-    renewing = false;
-    if (isClosed()) {
-      return;
-    }
-    if (refusal != null) {
-      refuse(statusOf(refusal));
-    } else if (response != null && send(LeaseMessages.keptAlive(response))) {
-      readNext = true;
-      if (endOfRequests) {
-        closeOk();
-      } else {
-        endIfDraining();
+    isQueued.set(false);
+    while (!isClosed() && !isSentAway && !pending.isEmpty() && pending.element().result.isDone()) {
+      var result = pending.remove().result;
+      if (result.isCompletedExceptionally()) {
+        refuse(statusOf(result.exceptionNow()));
+      } else if (send(LeaseMessages.keptAlive(result.resultNow())) && !pending.isEmpty()) {
+        beginAttempt(pending.element().id);
       }
     }
   }
@@ -145,7 +148,7 @@ final class KeepAliveCall extends EventLoopCall
     Attempt refused = attempt;
     if (refused != null && status.getCode() == Status.Code.UNAVAILABLE) {
       refused.refused(environment.pacer());
-      renewing = true; // A half-close must not end the call as a success meanwhile.
+      isSentAway = true;
       sendAway(status);
     } else {
       close(status);
@@ -154,9 +157,26 @@ final class KeepAliveCall extends EventLoopCall
 
   @Override
   public void proceed() {
-    if (readNext && call.isReady()) {
+    if (isSentAway) {
+      return;
+    }
+    if (pending.isEmpty() && endOfRequests) {
+      closeOk();
+    } else if (pending.isEmpty() && draining) {
+      fail(new StoreException(new Reason.Stopped()));
+    } else if (readNext && !draining && call.isReady() && hasRoom()) {
       readNext = false;
       call.request(1);
+    }
+  }
+
+  /** While memory is short, renewals take turns instead of costing the client its connection. */
+  private boolean hasRoom() {
+    if (pending.isEmpty()) {
+      return true;
+    }
+    try (MemoryCharge trial = memory().newCharge()) {
+      return pending.size() < PENDING_MAX && trial.tryAdd(RENEWAL_BYTES);
     }
   }
 

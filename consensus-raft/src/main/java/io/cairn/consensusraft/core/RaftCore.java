@@ -112,7 +112,8 @@ public final class RaftCore {
         }
       }
       case Input.Gone gone -> elections.onGone(gone.peer());
-      case Input.Paged paged -> {
+      case Input.Receiving receiving -> receiving(receiving.peer());
+case Input.Paged paged -> {
         if (paged.to() == state.self) {
           state.readsBack = false;
           state.log.restore(paged.entries());
@@ -227,6 +228,17 @@ public final class RaftCore {
           Message.ReadIndexRequest _,
           Message.ReadIndexResponse _,
           Message.StaleTerm _ -> {}
+    }
+  }
+
+  /** A link that is busy is not broken, so neither side times out. */
+  private void receiving(long peer) {
+    if (state.role instanceof Leader leader) {
+      replication.onHeard(leader, peer);
+    } else if (state.role instanceof Follower && state.leader == peer) {
+      state.electionElapsed = 0;
+      // A heartbeat response would make the leader repeat the entries that are under way.
+      askLeader();
     }
   }
 
@@ -386,7 +398,8 @@ public final class RaftCore {
     if (!(state.role instanceof Leader leader) || state.configuration.find(from) == null) {
       return;
     }
-    leader.awaitedBy(from, state.commit);
+    replication.onHeard(leader, from);
+leader.awaitedBy(from, state.commit);
     // Skip the round of heartbeats if this leader and the follower form a quorum. The request
     // itself proves that the follower was still in this term after its reads began. So no newer
     // leader can have been elected before those reads.

@@ -167,6 +167,14 @@ final class Replication {
     }
   }
 
+  /** Counts a sign of life toward the next check of the quorum. */
+  void onHeard(Leader leader, long peer) {
+    Progress progress = leader.find(peer);
+    if (progress != null) {
+      progress.active = true;
+    }
+  }
+
   void onSnapshotDone(Leader leader, Input.SnapshotDone done) {
     Progress progress = leader.find(done.to());
     if (progress != null && progress.state == Progress.State.SNAPSHOT) {

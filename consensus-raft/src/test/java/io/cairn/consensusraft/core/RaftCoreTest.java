@@ -267,6 +267,37 @@ final class RaftCoreTest {
   }
 
   @Test
+  void longMessageOfTheLeaderCausesNoElection() {
+    RaftCore core = follower(new HardState(1, 0, 1), entry(1, 1));
+    core.step(List.of(new Input.Receive(new Message.Heartbeat(new Message.Header(2, 1, 1, 0), 1, 0))));
+
+    for (int i = 0; i < 50; i++) {
+      assertThat(core.step(List.of(new Input.Tick(), new Input.Receiving(2))).send())
+          .singleElement().matches(sent -> sent.message() instanceof Message.ReadIndexRequest);
+    }
+    assertThat(core.role().leader()).isEqualTo(2);
+    for (int i = 0; i < 20; i++) {
+      core.step(List.of(new Input.Tick(), new Input.Receiving(3)));
+    }
+    assertThat(core.role().leader()).isZero();
+  }
+
+  @Test
+  void leaderStaysWhileALongMessageIsUnderWayInEitherDirection() {
+    RaftCore core = follower(new HardState(1, 0, 1), entry(1, 1));
+    core.step(Collections.nCopies(10, new Input.Tick()));
+    core.step(List.of(vote(2, true)));
+    core.step(List.of(vote(2, false), vote(3, false)));
+    Input request = new Input.Receive(new Message.ReadIndexRequest(new Message.Header(2, 1, 2, 0), 1));
+
+    for (int i = 0; i < 60; i++) {
+      core.step(List.of(new Input.Tick(), i < 30 ? request : new Input.Receiving(2)));
+    }
+
+    assertThat(core.role().kind()).isEqualTo(Effects.RoleKind.LEADER);
+  }
+
+  @Test
   void transferLastsWhileTheLastEntriesArriveOnASlowLink() {
     RaftCore core = follower(new HardState(1, 0, 1), entry(1, 1));
     core.step(Collections.nCopies(10, new Input.Tick()));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.availability;
 
+import io.cairn.kernel.peer.LeaderConfirmation;
 import static io.cairn.kernel.availability.Symptoms.DOUBT;
 import static io.cairn.kernel.availability.Symptoms.ELECTION;
 import static io.cairn.kernel.availability.Symptoms.LASTING;
@@ -52,6 +53,7 @@ public final class AvailabilityMonitor {
   private final RenewalDelay renewalDelay = new RenewalDelay();
   private final PeerReports reports;
   private final Succession succession;
+private final LeaderConfirmation confirmation;
   private Scheduler.@Nullable Cancellable timer;
   private boolean redirects;
 
@@ -90,7 +92,8 @@ public final class AvailabilityMonitor {
     this.logLane = new LazyLane(context.scheduler(), "availability-log");
     this.tickNanos = context.options().electionMillis() * 1_000_000L / ELECTION;
     this.reports = new PeerReports(calls, member.memberId(), 2 * LASTING * tickNanos);
-    this.succession = new Succession(context, reports, logLane::execute);
+    this.confirmation = new LeaderConfirmation(context, calls, lane);
+this.succession = new Succession(context, reports, logLane::execute);
   }
 
   /** Begins to bound waiting requests, and to end streams that lack a required leader. */
@@ -143,7 +146,8 @@ public final class AvailabilityMonitor {
       // The log may be on the disk that hangs.
       logLane.execute(() -> AvailabilityReport.log(context.log(), before, next));
     }
-    succession.tick(status.leadership(), stuckTicks());
+    context.barrier().detour(status.leadership().self() && read.lag() > DOUBT ? confirmation::readIndex : null);
+succession.tick(status.leadership(), stuckTicks());
   }
 
   private void observeProgress(ConsensusStatus status) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.lease;
 
+import io.cairn.kernel.peer.LeaderConfirmation;
 import io.cairn.kernel.admission.MemoryAdmission;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.lease.LeaseRegistry.Lease;

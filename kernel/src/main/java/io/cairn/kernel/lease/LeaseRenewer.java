@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.lease;
 
+import io.cairn.kernel.peer.LeaderConfirmation;
 import io.cairn.kernel.lease.LeaseClock.Renewal;
 import io.cairn.kernel.lease.LeaseRegistry.Lease;
 import io.cairn.kernel.peer.PeerRequest;
@@ -157,7 +158,7 @@ final class LeaseRenewer {
     clock.extend(id);
     var _ =
         confirmation
-            .request()
+            .readIndex()
             .whenComplete((_, failure) ->
                 lane.execute(() ->
                     StoreFutures.run(

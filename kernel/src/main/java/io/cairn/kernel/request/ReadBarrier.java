@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.request;
 
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import io.cairn.kernel.state.State;
 import io.cairn.kernel.state.StatePublisher;
 import io.cairn.spi.consensus.Consensus;
@@ -24,6 +26,9 @@ public final class ReadBarrier {
   private final Consensus consensus;
   private final MemberStatus memberStatus;
   private final StatePublisher statePublisher;
+
+  // Written by the availability lane. Either source gives a right index.
+  private volatile @Nullable Supplier<CompletionStage<Long>> detour;
 
   /**
    * Creates a barrier that gets the read index from {@code consensus}, and waits until {@code
@@ -58,7 +63,7 @@ public final class ReadBarrier {
     State now = tryPass();
     return now != null
         ? CompletableFuture.completedFuture(now)
-        : await(Caller.Call.ENDLESS, 1, new CompletableFuture<>());
+        : await(consensus.readIndex(), Caller.Call.ENDLESS, 1, new CompletableFuture<>());
   }
 
   /**
@@ -76,9 +81,10 @@ public final class ReadBarrier {
     if (refusal != null) {
       return StoreFutures.refused(refusal);
     }
-    // A caller that requires a leader wants to learn of its loss.
+    Supplier<CompletionStage<Long>> indexes = detour;
+// A caller that requires a leader wants to learn of its loss.
     CompletableFuture<State> reached =
-        await(caller.call(), caller.requireLeader() ? 1 : LEADERS_MAX, new CompletableFuture<>());
+        await(indexes == null ? consensus.readIndex() : indexes.get(), caller.call(), caller.requireLeader() ? 1 : LEADERS_MAX, new CompletableFuture<>());
     memberStatus.waiting().add(WaitingRequests.Kind.READ, caller, reached);
     CompletableFuture<State> passed = new CompletableFuture<>();
     var _ =
@@ -87,12 +93,15 @@ public final class ReadBarrier {
     return passed;
   }
 
+  /** Gives clients another source of read indexes while consensus is slow. Null ends that. */
+  public void detour(@Nullable Supplier<CompletionStage<Long>> indexes) {
+    detour = indexes;
+  }
+
   /** Completes and returns {@code reached}, after asking at most {@code leaders} leaders. */
   private CompletableFuture<State> await(
-      Caller.Call call, int leaders, CompletableFuture<State> reached) {
-    consensus
-        .readIndex()
-        .whenComplete((index, failure) -> {
+      CompletionStage<Long> readIndex, Caller.Call call, int leaders, CompletableFuture<State> reached) {
+    readIndex.whenComplete((index, failure) -> {
           if (failure == null) {
             // If the call ends during the wait, fail the future instead of leaving it pending.
             // Resources such as the memory of a large request are released only when the future
@@ -103,7 +112,7 @@ public final class ReadBarrier {
                 reached::complete,
                 () -> reached.completeExceptionally(canceled()));
           } else if (mayRepeat(reasonOf(failure)) && leaders > 1 && !reached.isDone()) {
-            var _ = await(call, leaders - 1, reached);
+            var _ = await(consensus.readIndex(), call, leaders - 1, reached);
           } else {
             reached.completeExceptionally(new StoreException(reasonOf(failure)));
           }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.lease;
 
+import io.cairn.spi.consensus.Leadership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.kernel.availability.AvailabilityMonitor;
@@ -61,6 +62,29 @@ final class SlowLinksTest {
     var renewal = world.keepAlive(1);
     world.time.passMillis(2_300);
     assertThat(renewal).isCompletedWithValueMatching(kept -> kept.ttlSeconds() == 10);
+  }
+
+  @Test
+  void leaderServesReadsThatCoverAllCommits() {
+    vouch(2, TERM);
+    world.time.passMillis(1_000);
+    world.committedAhead = 1;
+    var read = world.context.barrier().pass(Caller.LOCAL);
+    world.time.passMillis(300);
+    assertThat(read).isNotDone();
+    world.publish(TERM);
+    world.time.run();
+    assertThat(read).isCompleted();
+  }
+
+  @Test
+  void leaderWithoutAnEntryOfItsTermServesNoRead() {
+    vouch(2, TERM + 1);
+    world.memberStatus.leadership(new Leadership(TERM + 1, 1, true));
+    world.time.passMillis(1_000);
+    var read = world.context.barrier().pass(Caller.LOCAL);
+    world.time.passMillis(2_000);
+    assertThat(read).isNotDone();
   }
 
   @Test

@@ -69,7 +69,7 @@ public final class KernelDecisions {
               .mapToLong(voter -> times.getOrDefault(voter, 0L))
               .sorted()
               .toArray();
-      lessorConfirmed = Math.max(lessorConfirmed, sorted[(sorted.length - 1) / 2]);
+      confirmed(member, sorted[(sorted.length - 1) / 2], true);
     }
   }
 

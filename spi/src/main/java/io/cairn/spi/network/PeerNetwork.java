@@ -86,6 +86,12 @@ public interface PeerNetwork {
     default void gone(long member) {}
 
     /**
+     * Reports that a part of a long message has arrived on {@link Channel#CONSENSUS}. Heartbeats
+     * wait behind it, although the member is alive. A network need not make this report.
+     */
+    default void receiving(long member) {}
+
+    /**
      * Reports that {@code member} refuses this member. Called at the first refusal and when the
      * reason changes, not at each attempt. After {@link Refusal#REMOVED} no attempt will ever
      * succeed: this member has been removed from the cluster and should stop.

@@ -1,26 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.kernel.lease;
+package io.cairn.kernel.peer;
 
-import io.cairn.kernel.peer.PeerCalls;
-import io.cairn.kernel.peer.PeerRequest;
-import io.cairn.kernel.peer.PeerResponse;
+import io.cairn.spi.consensus.ConsensusStatus;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.environment.Lane;
-import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.ThreadSafe;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Has a majority confirm this member's leadership, by the quicker of two ways.
+ * Has a majority confirm a leader's read index, by the quicker of two ways.
  *
- * <p>A read index is cheap, but its messages queue behind log entries and behind the previous
+ * <p>That of consensus is cheap, but its messages queue behind log entries and behind the previous
  * round. If it is late, the voters are asked for their terms on the kernel's own connections. These
  * polls overlap, so a confirmation takes one round trip on a slow link too.
  */
-@OnLane("lease")
-final class LeaderConfirmation {
+@ThreadSafe
+public final class LeaderConfirmation {
   private static final int POLLS_PER_ELECTION_TIMEOUT = 5;
 
   private final ServiceContext context;
@@ -29,9 +27,10 @@ final class LeaderConfirmation {
   private final Lane lane;
 
   /** The confirmations that were requested since the last poll began. */
-  private final List<CompletableFuture<Void>> unpolled = new ArrayList<>();
+  private final List<CompletableFuture<Long>> unpolled = new ArrayList<>();
 
-  LeaderConfirmation(ServiceContext context, PeerCalls calls, Lane lane) {
+  /** Creates an instance whose state belongs to {@code lane}. */
+public LeaderConfirmation(ServiceContext context, PeerCalls calls, Lane lane) {
     this.context = context;
     this.consensus = context.consensus();
     this.calls = calls;
@@ -39,13 +38,12 @@ final class LeaderConfirmation {
   }
 
   /**
-   * Requests a confirmation. If this member leads the same term before the call and after the
+   * Requests a read index. If this member leads the same term before the call and after the
    * success, no later term had a leader at the time of the call.
    */
-  @OnLane("any")
-  CompletableFuture<Void> request() {
-    CompletableFuture<Void> confirmed =
-        consensus.readIndex().thenRun(() -> {}).toCompletableFuture();
+  public CompletableFuture<Long> readIndex() {
+    CompletableFuture<Long> confirmed =
+        consensus.readIndex().thenApply(index -> index).toCompletableFuture();
     lane.execute(() -> {
       if (unpolled.isEmpty()) {
         long nanos = context.options().electionMillis() * 1_000_000L / POLLS_PER_ELECTION_TIMEOUT;
@@ -57,18 +55,21 @@ final class LeaderConfirmation {
   }
 
   private void poll() {
-    List<CompletableFuture<Void>> late = unpolled.stream().filter(each -> !each.isDone()).toList();
+    List<CompletableFuture<Long>> late = unpolled.stream().filter(each -> !each.isDone()).toList();
     unpolled.clear();
     long term = late.isEmpty() ? 0 : consensus.vouchedTerm();
-    if (term == 0) {
-      return;
-    }
+    // A leader knows what is committed only after an entry of its own term.
+boolean hasBegun = context.statePublisher().state().appliedTerm() == term;
+ConsensusStatus status = consensus.status();
+if (term == 0 || !hasBegun || !status.leadership().self()) {
+return;
+}
     long self = context.memberStatus().memberId();
     long timeoutNanos = context.options().requestTimeoutMillis() * 1_000_000L;
     List<Long> vouching = new ArrayList<>(List.of(self));
-    for (long voter : consensus.status().configuration().voters()) {
+    for (long voter : status.configuration().voters()) {
       if (voter != self) {
-        // If too few respond, the read index reports the failure.
+        // If too few respond, consensus reports the failure.
         calls
             .ask(voter, new PeerRequest.Serving(), timeoutNanos)
             .thenAccept(response -> {
@@ -76,7 +77,7 @@ final class LeaderConfirmation {
                 lane.execute(() -> {
                   vouching.add(voter);
                   if (isMajority(vouching) && consensus.vouchedTerm() == term) {
-                    late.forEach(confirmed -> confirmed.complete(null));
+                    late.forEach(confirmed -> confirmed.complete(status.committedIndex()));
                   }
                 });
               }
