@@ -170,8 +170,9 @@ public final class AttributesPublisher {
     }
     return knowsCluster.getAsBoolean()
         ? "no majority of the voting members accepted it in time; retrying"
-        : "this member has no cluster configuration, and no leader has contacted it; retrying."
-            + " If it is not in the member list, restart it with an empty data directory";
+        : "this member has no cluster configuration yet; retrying. That is normal while it receives"
+            + " a snapshot. If it is not in the member list, restart it with an empty data"
+            + " directory";
   }
 
   /**
