@@ -21,14 +21,25 @@ final class RocksDbCursor implements Cursor {
     CLOSED
   }
 
+  /**
+   * An iterator retains all files that merges replace, which could double the directory during a
+   * backup. So it is replaced after this much work.
+   */
+  private static final long BYTES_PER_ITERATOR = 8 << 20;
+
+  private static final int STEP_BYTES = 128;
+
   private final RocksDbView view;
+  private final ColumnFamilyHandle family;
   private final Table table;
   private final boolean reverse;
   private final ReadOptions reads;
   private final @Nullable Slice from;
   private final @Nullable Slice to;
-  private final RocksIterator iterator;
+
   private final Slices slices = new Slices();
+  private RocksIterator iterator;
+  private long bytesLeft = BYTES_PER_ITERATOR;
   private Position position;
 
   /** Creates a cursor, which takes ownership of one pin (counted reference) on the view. */
@@ -40,6 +51,7 @@ final class RocksDbCursor implements Cursor {
       Bytes to,
       boolean reverse) {
     this.view = view;
+    this.family = family;
     this.table = table;
     this.reverse = reverse;
     this.from = from.isEmpty() ? null : new Slice(RocksDbEngine.array(from));
@@ -94,6 +106,17 @@ final class RocksDbCursor implements Cursor {
   }
 
   private void advance() {
+    bytesLeft -= STEP_BYTES;
+    if (bytesLeft < 0) {
+      bytesLeft = BYTES_PER_ITERATOR;
+      byte[] key = iterator.key();
+      iterator.close();
+      iterator = view.database().newIterator(family, reads);
+      iterator.seek(key);
+      if (!iterator.isValid()) {
+        return; // The snapshot has the key, so the iterator's status is an error.
+      }
+    }
     if (reverse) {
       iterator.prev();
     } else {
@@ -110,7 +133,9 @@ final class RocksDbCursor implements Cursor {
   @Override
   public Bytes value() {
     requireEntry();
-    return slices.value(iterator);
+    Bytes value = slices.value(iterator);
+    bytesLeft -= value.length();
+    return value;
   }
 
   private void requireEntry() {

@@ -3,6 +3,7 @@ package io.cairn.backendrocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageOptions;
@@ -22,6 +23,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksDBException;
 
 /** Space returns without {@code reclaim}, in bounded steps. With this memory, a step has 4 MiB. */
@@ -73,6 +76,32 @@ final class RocksDbSpaceTest {
       engine.barrier();
 
       awaitFilesBelow(SMALL_BYTES_MAX);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void longScanLetsGoOfMergedFiles(boolean reverse) {
+    try (StorageEngine engine = open()) {
+      fill(engine, _ -> 1000);
+      long before = fileBytes();
+      try (StorageView view = engine.view();
+          Cursor cursor =
+              reverse
+                  ? view.scanReverse(TABLE, Bytes.EMPTY, Bytes.EMPTY)
+                  : view.scan(TABLE, Bytes.EMPTY, Bytes.EMPTY)) {
+        delete(engine, number -> number % 50 == 0);
+        engine.reclaim();
+        assertThat(fileBytes()).isGreaterThan(before * 3 / 2);
+
+        for (int i = 0; i < RECORDS; i++) {
+          assertThat(cursor.next()).isTrue();
+          assertThat(cursor.key()).isEqualTo(key(reverse ? RECORDS - 1 - i : i));
+          assertThat(cursor.value().length()).isEqualTo(1000);
+        }
+
+        awaitFilesBelow(before * 5 / 4);
+      }
     }
   }
 
