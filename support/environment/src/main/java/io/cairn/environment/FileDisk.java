@@ -165,7 +165,7 @@ public final class FileDisk implements Disk {
       if (size < channel.size()) {
         channel.truncate(size);
       } else if (size > channel.size()) {
-        channel.write(ByteBuffer.allocate(1), size - 1);
+        write(size - 1, ByteBuffer.allocate(1));
       }
     }
 

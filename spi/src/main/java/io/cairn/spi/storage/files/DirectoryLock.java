@@ -110,7 +110,10 @@ public final class DirectoryLock implements AutoCloseable {
    */
   public void markCreated(String engine) throws IOException {
     String created = "this directory belongs to an engine on " + engine + "\n";
-    file.write(ByteBuffer.wrap(created.getBytes(UTF_8)), 0);
+    ByteBuffer rest = ByteBuffer.wrap(created.getBytes(UTF_8));
+    while (rest.hasRemaining()) {
+      file.write(rest, rest.position());
+    }
     file.force(true);
   }
 
