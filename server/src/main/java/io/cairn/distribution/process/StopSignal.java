@@ -28,8 +28,7 @@ public final class StopSignal {
    * The signals that the server ignores, as etcd does. By default these signals terminate the
    * process. Log rotation tools, for example, send USR1.
    */
-  private static final List<String> IGNORED =
-      List.of("USR1", "ALRM", "VTALRM", "PROF", "IO", "PWR");
+  private static final List<String> IGNORED = List.of("USR1", "ALRM", "VTALRM", "PROF", "IO");
 
   private final CompletableFuture<Integer> received = new CompletableFuture<>();
   private final EventLog log;
@@ -47,6 +46,10 @@ public final class StopSignal {
     stop.stopOn("TERM", SIGTERM, "terminated");
     stop.stopOn("INT", SIGINT, "interrupt");
     IGNORED.forEach(name -> handle(name, () -> {}));
+    // Elsewhere, the JDK may reject this name.
+    if ("Linux".equals(System.getProperty("os.name"))) {
+      handle("PWR", () -> {});
+    }
     return stop;
   }
 
