@@ -22,6 +22,7 @@ import java.util.function.Consumer;
 final class Assembly {
   private static final String HOME = "cairn";
   private static final String RUNTIME = "runtime";
+  private static final String RUNTIME_STAMP = "cairn-runtime.inputs";
   private static final String CHECKSUMS = "SHA256SUMS";
 
   /**
@@ -58,9 +59,15 @@ final class Assembly {
     List<String> warnings = new ArrayList<>();
     if (holds(stamp, inputs) && isComplete()) {
       progress.accept("The distribution is up to date");
+    } else if (recipe.format() == Format.JARS) {
+      Files.deleteIfExists(stamp);
+      writeFiles();
+      linkToJdk();
+      checkPlugins();
     } else {
       Files.deleteIfExists(stamp);
-      writeFiles(runtime);
+      writeFiles();
+      writeShare(runtime);
       writeRuntime(runtime);
       SystemLibraries needed = SystemLibraries.of(home);
       needed.write(home.resolve("share/REQUIREMENTS.txt"));
@@ -89,7 +96,7 @@ final class Assembly {
             .formatted(
                 recipe.name(),
                 recipe.project().version(),
-                recipe.architecture().label(),
+                recipe.architecture().orElseThrow().label(),
                 recipe.format().name().toLowerCase(Locale.ROOT)));
   }
 
@@ -104,11 +111,12 @@ final class Assembly {
   }
 
   private boolean isComplete() {
-    return CONTENTS.stream().allMatch(name -> Files.exists(home.resolve(name)))
+    List<String> names = recipe.format() == Format.JARS ? List.of("bin", "lib", RUNTIME) : CONTENTS;
+    return names.stream().allMatch(name -> Files.exists(home.resolve(name)))
         && (!recipe.hasArchive() || Files.exists(archive()));
   }
 
-  private void writeFiles(RuntimeImage runtime) throws IOException {
+  private void writeFiles() throws IOException {
     progress.accept("Copying " + recipe.shipped().size() + " jars to " + home);
     Files.deleteIfExists(home.resolve(CHECKSUMS));
     for (String name : CONTENTS) {
@@ -123,12 +131,24 @@ final class Assembly {
       ClassPath.writePlugin(plugin.getValue(), lib.resolve("isolated-plugins/" + plugin.getKey()));
     }
     ClassPath.writeTools(recipe, lib);
-    Sbom.write(recipe, runtime, lib, home.resolve("share/sbom.cdx.json"));
+  }
+
+  private void writeShare(RuntimeImage runtime) throws IOException {
+    // This empty directory is copied into the container image, where it becomes the mount point of
+    // the data volume.
+    Files.createDirectories(home.resolve("share/container/data"));
+    Sbom.write(recipe, runtime, home.resolve("lib"), home.resolve("share/sbom.cdx.json"));
     LicenseReport.write(recipe.shipped(), home.resolve("share/THIRD-PARTY.txt"));
   }
 
+  private void linkToJdk() throws IOException {
+    Files.deleteIfExists(target.resolve(RUNTIME_STAMP));
+    FileTrees.delete(home.resolve(RUNTIME));
+    Files.createSymbolicLink(home.resolve(RUNTIME), recipe.jdk());
+  }
+
   private void writeRuntime(RuntimeImage runtime) throws IOException, InterruptedException {
-    Path stamp = target.resolve("cairn-runtime.inputs");
+    Path stamp = target.resolve(RUNTIME_STAMP);
     if (!holds(stamp, runtime.toString()) || !Files.exists(home.resolve(RUNTIME))) {
       progress.accept("Linking the Java runtime " + runtime.version());
       Files.deleteIfExists(stamp);

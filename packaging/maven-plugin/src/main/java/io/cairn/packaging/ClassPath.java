@@ -60,8 +60,10 @@ final class ClassPath {
     requireDistinctNames(libraries);
     Path natives = Files.createDirectories(lib.resolve("native"));
     for (Library library : libraries) {
-      if (TRIMMED.contains(library.key()) && hasNativeCode(library.jar())) {
-        trim(library.jar(), lib.resolve(library.fileName()), recipe.architecture(), natives);
+      if (recipe.architecture().isPresent()
+          && TRIMMED.contains(library.key())
+          && hasNativeCode(library.jar())) {
+        trim(library.jar(), lib.resolve(library.fileName()), recipe.architecture().get(), natives);
       } else if (recipe.format() == Recipe.Format.XZ
           && library.group().equals(Dependencies.CAIRN)) {
         inflate(library.jar(), lib.resolve(library.fileName()));

@@ -4,6 +4,7 @@ package io.cairn.packaging;
 import io.cairn.packaging.Recipe.Format;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +48,8 @@ public final class PackageMojo extends AbstractMojo {
   /**
    * The output format. {@code gz} and {@code xz} produce a compressed archive. {@code directory}
    * produces only the directory. {@code none} is like {@code directory}, but omits the start-up
-   * cache, and on a system other than Linux the directory too.
+   * cache. {@code jars} produces only the launchers and the jars, which run on the JDK of the
+   * build. Outside Linux, {@code none} means {@code jars}.
    */
   @Parameter(property = "cairn.archive", defaultValue = "gz")
   private String archive;
@@ -98,16 +100,9 @@ public final class PackageMojo extends AbstractMojo {
       requireServer();
       String system = System.getProperty("os.name");
       String processor = System.getProperty("os.arch");
-      Optional<Architecture> architecture = Architecture.find(system, processor);
-      if (architecture.isEmpty()) {
-        String reason =
-            "a distribution is built on Linux for amd64 or arm64, but this is %s on %s"
-                .formatted(system, processor);
-        if (format() != Format.NONE) {
-          throw new IllegalArgumentException(
-              reason + "; -Dcairn.archive=none builds only the jars");
-        }
-        getLog().warn("Only the jar is built: " + reason);
+      Format format = format().on(system, processor);
+      if (!FileSystems.getDefault().supportedFileAttributeViews().contains("posix")) {
+        getLog().warn("Only the jar is built, because the launchers do not run on " + system);
         return;
       }
       Dependencies dependencies = new Dependencies(project, session, projects, repositories);
@@ -116,7 +111,15 @@ public final class PackageMojo extends AbstractMojo {
       List<Library> libraries = new ArrayList<>(List.of(dependencies.own(TRAINING)));
       libraries.addAll(layout.server());
       libraries.add(dependencies.describe(pluginArtifact(TRAINING)));
-      Optional<Path> foreignJdk = Optional.ofNullable(targetJdk).map(File::toPath);
+      Optional<Path> foreignJdk = Optional.empty();
+      Optional<Architecture> architecture = Optional.empty();
+      if (format != Format.JARS) {
+        foreignJdk = Optional.ofNullable(targetJdk).map(File::toPath);
+        architecture =
+            foreignJdk.isPresent()
+                ? Optional.of(RuntimeImage.architectureOf(foreignJdk.get()))
+                : Architecture.find(system, processor);
+      }
       Recipe recipe =
           new Recipe(
               name,
@@ -125,17 +128,15 @@ public final class PackageMojo extends AbstractMojo {
               layout.tools(),
               jdk(),
               foreignJdk,
-              foreignJdk.isPresent()
-                  ? RuntimeImage.architectureOf(foreignJdk.get())
-                  : architecture.get(),
+              architecture,
               modules,
               trainingArguments,
-              format(),
+              format,
               pluginArtifact(PLUGIN).getFile().toPath());
       Path target =
           Path.of(
               project.getBuild().getDirectory(),
-              foreignJdk.isPresent() ? recipe.architecture().label() : "");
+              foreignJdk.isPresent() ? architecture.orElseThrow().label() : "");
       new Assembly(recipe, target, Programs::execute, getLog()::info).run().forEach(getLog()::warn);
     } catch (IOException | IllegalArgumentException e) {
       throw new MojoExecutionException("cannot package the distribution: " + e.getMessage(), e);
@@ -151,9 +152,12 @@ public final class PackageMojo extends AbstractMojo {
       case "xz" -> Format.XZ;
       case "directory" -> Format.DIRECTORY;
       case "none" -> Format.NONE;
+      case "jars" -> Format.JARS;
       default ->
           throw new IllegalArgumentException(
-              "no archive format '" + archive + "'; the choices are [gz, xz, directory, none]");
+              "no archive format '"
+                  + archive
+                  + "'; the choices are [gz, xz, directory, none, jars]");
     };
   }
 

@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param jdk the home directory of the JDK from which the runtime is made
  * @param foreignJdk the JDK for another architecture, if its modules take the place of those of
  *     {@code jdk}
+ * @param architecture empty for {@link Format#JARS}
  * @param modules the JDK modules to include in addition to those that the server needs
  * @param trainingArguments further options for the members of the training run
  * @param packager the plugin's own jar, which holds the scripts
@@ -29,7 +30,7 @@ record Recipe(
     Map<String, List<Library>> tools,
     Path jdk,
     Optional<Path> foreignJdk,
-    Architecture architecture,
+    Optional<Architecture> architecture,
     List<String> modules,
     List<String> trainingArguments,
     Format format,
@@ -42,7 +43,22 @@ record Recipe(
     /** The directory is complete and can be installed, but no archive is made. */
     DIRECTORY,
     /** Neither an archive nor a start-up cache is built. */
-    NONE
+    NONE,
+    /** Only the launchers and the unchanged jars, which run on the JDK of the build. */
+    JARS;
+
+    /** Returns what this format means on a system, or fails if it cannot be built there. */
+    Format on(String system, String processor) {
+      if (Architecture.find(system, processor).isPresent()) {
+        return this;
+      }
+      if (this == NONE || this == JARS) {
+        return JARS;
+      }
+      throw new IllegalArgumentException(
+          "a package is built on Linux for amd64 or arm64, but this is %s on %s; -Dcairn.archive=jars builds a server for this machine"
+              .formatted(system, processor));
+    }
   }
 
   /** Whether the directory is also packed into a file. */

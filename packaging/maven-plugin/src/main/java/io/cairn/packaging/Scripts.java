@@ -41,20 +41,20 @@ final class Scripts {
     // The last line names the release of this build.
     String release = read("releases.txt").strip().replaceFirst("(?s).*\n", "");
     for (String name : FILES) {
+      if (recipe.format() == Recipe.Format.JARS && !name.matches("(bin|lib)/.*")) {
+        continue;
+      }
       String text =
           read(name)
               .replace("@version@", recipe.project().version())
               .replace("@release@", release)
-              .replace("@architecture@", recipe.architecture().label());
+              .replace("@architecture@", recipe.architecture().map(Architecture::label).orElse(""));
       Path file = home.resolve(name);
       Files.createDirectories(file.getParent());
       Files.writeString(file, text);
       String permissions = text.startsWith("#!") ? "rwxr-xr-x" : "rw-r--r--";
       Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
     }
-    // This empty directory is copied into the container image, where it becomes the mount point of
-    // the data volume.
-    Files.createDirectories(home.resolve("share/container/data"));
   }
 
   private static String read(String name) throws IOException {

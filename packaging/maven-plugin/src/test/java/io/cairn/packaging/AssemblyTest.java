@@ -30,6 +30,8 @@ import org.cyclonedx.model.Dependency;
 import org.cyclonedx.parsers.JsonParser;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The real jlink and training run are covered by the default distribution and its tests. */
@@ -172,6 +174,7 @@ final class AssemblyTest {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs GNU tar")
   void archiveMatchesItsChecksumsAndLeavesOutOtherFiles() throws Exception {
     Files.createDirectories(home("default.etcd"));
 
@@ -197,6 +200,7 @@ final class AssemblyTest {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs GNU tar")
   void nothingIsRedoneForJarsWithTheSameContent() throws Exception {
     assemble(Format.GZ);
     FileTime copied = Files.getLastModifiedTime(home("lib/store-1.jar"));
@@ -207,6 +211,7 @@ final class AssemblyTest {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs GNU tar")
   void eachChangeRedoesTheStepsThatDependOnIt() throws Exception {
     Library removed = add("org.example", "codec", "Codec.class");
     assertThat(assemble(Format.GZ)).containsExactly("jlink", TRAINING, "tar");
@@ -224,6 +229,7 @@ final class AssemblyTest {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs GNU tar")
   void failedBuildIsNotTakenForCurrent() throws Exception {
     assemble(Format.GZ);
     Library added = add("org.example", "codec", "Codec.class");
@@ -344,6 +350,30 @@ final class AssemblyTest {
     assertThatThrownBy(() -> RuntimeImage.architectureOf(scratch)).hasMessageContaining("jmods");
   }
 
+  @Test
+  void otherSystemsGetWholeJarsOnTheJdkOfTheBuild() throws Exception {
+    Library rocks = add("org.rocksdb", "rocksdbjni", "librocksdbjni-osx-arm64.jnilib");
+
+    assertThat(assemble(Format.NONE.on("Mac OS X", "aarch64"))).isEmpty();
+
+    assertThat(home("").toFile().list()).containsExactlyInAnyOrder("bin", "lib", "runtime");
+    assertThat(home("bin/cairn")).isExecutable();
+    assertThat(home("lib/rocksdbjni-1.jar")).hasSameBinaryContentAs(rocks.jar());
+    assertThat(Files.readSymbolicLink(home("runtime"))).isEqualTo(scratch);
+    assertThatThrownBy(() -> Format.GZ.on("Mac OS X", "aarch64"))
+        .hasMessageContaining("cairn.archive=jars");
+  }
+
+  @Test
+  void runtimeReplacesTheLinkAndLeavesTheJdkAlone() throws Exception {
+    assemble(Format.NONE);
+    assemble(Format.JARS);
+
+    assertThat(assemble(Format.NONE)).containsExactly("jlink");
+    assertThat(home("runtime")).isEmptyDirectory();
+    assertThat(scratch.resolve("release")).exists();
+  }
+
   private static Library inVersion(Library library, String version) {
     return new Library(
         library.group(), library.artifact(), version, "", library.jar(), List.of(), List.of());
@@ -365,7 +395,7 @@ final class AssemblyTest {
         tools,
         scratch,
         foreignJdk,
-        Architecture.AMD64,
+        format == Format.JARS ? Optional.empty() : Optional.of(Architecture.AMD64),
         List.of(),
         List.of(),
         format,
