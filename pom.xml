@@ -736,6 +736,8 @@
         <artifactId>maven-toolchains-plugin</artifactId>
         <executions>
           <execution>
+            <!-- This comes after the check of the profile other-jdk. -->
+            <phase>initialize</phase>
             <goals>
               <goal>select-jdk-toolchain</goal>
             </goals>
@@ -937,6 +939,67 @@
         <javac.program>${java.home}/bin/javac</javac.program>
         <toolchain.useJdk>IfMatch</toolchain.useJdk>
       </properties>
+    </profile>
+    <profile>
+      <!-- Says what to install if there is no JDK 25. The toolchains plugin would advise editing toolchains.xml. -->
+      <id>other-jdk</id>
+      <activation>
+        <jdk>!25</jdk>
+        <property>
+          <name>!m2e.version</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-toolchains-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>list-jdks</id>
+                <inherited>false</inherited>
+                <phase>validate</phase>
+                <goals>
+                  <goal>generate-jdk-toolchains-xml</goal>
+                </goals>
+                <configuration>
+                  <file>${maven.multiModuleProjectDirectory}/target/jdks.xml</file>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>require-jdk</id>
+                <inherited>false</inherited>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <skip>false</skip>
+                  <rules>
+                    <!-- The script exits, because after a failed rule Maven prints six lines for each module that it skips. -->
+                    <evaluateBeanshell>
+                      <condition><![CDATA[
+                        list = new File(System.getProperty("maven.multiModuleProjectDirectory"), "target/jdks.xml");
+                        isDiscovered = java.nio.file.Files.readString(list.toPath()).contains("<version>25");
+                        hasOwnToolchains = "${session.request.toolchains}".contains("jdk=");
+                        if (!isDiscovered && !hasOwnToolchains) {
+                          System.err.println("[ERROR] Building Cairn needs a JDK 25, but Maven runs on Java ${java.version} and finds none.");
+                          System.err.println("[ERROR] Install one from https://adoptium.net, and set JAVA_HOME to its directory.");
+                          System.exit(1);
+                        }
+                        true
+                      ]]></condition>
+                    </evaluateBeanshell>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!--
