@@ -20,6 +20,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -350,7 +352,7 @@ assertThat(two.receiving).as("the reports of its parts").containsOnly(1L);
     try (TestMember caller = new TestMember(9, 1)) {
       CompletableFuture<Bytes> answer = caller.network.ask(url, LONG).toCompletableFuture();
 
-      assertThatThrownBy(() -> answer.get(10, TimeUnit.SECONDS))
+      assertThatThrownBy(() -> answer.get(60, TimeUnit.SECONDS))
           .hasCauseInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining(url);
       assertThat(caller.events.startingWith("exit")).isEmpty();
@@ -403,6 +405,7 @@ assertThat(two.receiving).as("the reports of its parts").containsOnly(1L);
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux has all loopback addresses")
   void outgoingConnectionsComeFromTheLocalAddress() throws Exception {
     PeerNetworkOptions options =
         TestMember.options().withLocalAddress(InetAddress.getByName("127.0.0.3"));

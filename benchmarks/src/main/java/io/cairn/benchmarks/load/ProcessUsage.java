@@ -4,12 +4,11 @@ package io.cairn.benchmarks.load;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
-/** The resources that processes have used so far, as reported by Linux. */
+/** The resources that processes have used so far. Only Linux reports the memory. */
 public final class ProcessUsage {
-  // The Linux kernel reports CPU time in ticks, at this many ticks per second.
-  private static final double TICKS_PER_SECOND = 100;
   private static final String RESIDENT = "VmRSS:";
   private static final double KILOBYTES_PER_MEGABYTE = 1024;
 
@@ -19,11 +18,11 @@ public final class ProcessUsage {
   public static double cpuSeconds(List<Long> pids) throws IOException {
     double seconds = 0;
     for (long pid : pids) {
-      String stat = Files.readString(Path.of("/proc", Long.toString(pid), "stat"));
-      // Skip the process name, which is in parentheses and may contain spaces. The name is field 2
-      // of the line, so fields[0] is field 3.
-      String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-      seconds += (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) / TICKS_PER_SECOND;
+      Duration used =
+          ProcessHandle.of(pid)
+              .flatMap(process -> process.info().totalCpuDuration())
+              .orElseThrow(() -> new IOException("cannot read the CPU time of process " + pid));
+      seconds += used.toNanos() / 1e9;
     }
     return seconds;
   }

@@ -15,11 +15,14 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /**
  * The archive has exactly the expected content, so a new transitive dependency fails this test. The
  * Java runtime and platform-specific libraries are not compared.
  */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "the package is built only on Linux")
 final class DistributionContentsTest {
   private static final String LIST = "distribution-contents.txt";
   private static final String CACHE = "lib/cairn.aot";

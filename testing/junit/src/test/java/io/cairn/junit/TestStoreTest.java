@@ -33,6 +33,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Tests the clock and the fault injection of a test store. */
 @CairnStore
@@ -176,6 +178,9 @@ final class TestStoreTest {
   }
 
   @Test
+  @EnabledOnOs(
+      value = OS.LINUX,
+      disabledReason = "other systems may ignore a connection to a reserved port")
   void portOfAStoppedMemberIsNotGivenAway(@CairnStore(members = 3) TestStore store)
       throws Exception {
     List<URI> endpoints = store.endpoints();

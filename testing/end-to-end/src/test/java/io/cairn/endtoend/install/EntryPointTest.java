@@ -8,11 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the image's {@code etcdctl} with {@code echo} in place of the programs. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "the package is built only on Linux")
 final class EntryPointTest {
   @TempDir Path directory;
 

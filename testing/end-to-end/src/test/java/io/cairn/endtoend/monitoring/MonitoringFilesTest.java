@@ -7,9 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every metric named in the manual, the alert rules or the dashboard exists. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "the metrics of the process need Linux's /proc")
 final class MonitoringFilesTest {
   @TempDir Path folder;
 

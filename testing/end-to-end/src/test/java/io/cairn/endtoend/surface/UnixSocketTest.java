@@ -14,9 +14,8 @@ import io.cairn.distribution.StartException;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.epoll.EpollDomainSocketChannel;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.unix.DomainSocketAddress;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -70,11 +69,11 @@ final class UnixSocketTest {
   }
 
   private static void putAndGet(Path socket) throws InterruptedException {
-    var loops = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
+    var loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     ManagedChannel channel =
-        NettyChannelBuilder.forAddress(new DomainSocketAddress(socket.toFile()))
+        NettyChannelBuilder.forAddress(UnixDomainSocketAddress.of(socket))
             .eventLoopGroup(loops)
-            .channelType(EpollDomainSocketChannel.class, DomainSocketAddress.class)
+            .channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)
             .usePlaintext()
             .build();
     try {
@@ -83,7 +82,7 @@ final class UnixSocketTest {
       var _ = kv.put(PutRequest.newBuilder().setKey(key).setValue(key).build());
       assertThat(kv.range(RangeRequest.newBuilder().setKey(key).build()).getCount()).isEqualTo(1);
     } finally {
-      channel.shutdownNow().awaitTermination(10, TimeUnit.SECONDS);
+      channel.shutdownNow().awaitTermination(60, TimeUnit.SECONDS);
       loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
     }
   }
