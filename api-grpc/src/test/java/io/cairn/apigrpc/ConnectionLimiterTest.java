@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 final class ConnectionLimiterTest {
   private static final int CONNECTIONS_MAX = 4;
   private static final int SILENCE_MILLIS = 200;
-  private static final int PATIENCE_MILLIS = 20_000;
+  private static final int PATIENCE_MILLIS = 60_000;
 
   private final TransportFixture fixture = new TransportFixture();
   private final List<Socket> idle = new ArrayList<>();

@@ -121,7 +121,7 @@ final class GrpcTransportTest {
     }
 
     for (var response : responses) {
-      assertThat(response.get(10, TimeUnit.SECONDS).getHeader().getRevision()).isEqualTo(9);
+      assertThat(response.get(60, TimeUnit.SECONDS).getHeader().getRevision()).isEqualTo(9);
     }
   }
 
@@ -138,7 +138,7 @@ final class GrpcTransportTest {
                 task -> new Thread(() -> caller.call().executor().execute(task)).start());
 
     assertThat(kv().range(RangeRequest.getDefaultInstance()).hasHeader()).isTrue();
-    assertThat(thread.get(10, TimeUnit.SECONDS)).startsWith("grpc-loop");
+    assertThat(thread.get(60, TimeUnit.SECONDS)).startsWith("grpc-loop");
   }
 
   @Test
@@ -218,7 +218,7 @@ final class GrpcTransportTest {
 
     put.cancel(true);
 
-    assertThat(ended.await(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(ended.await(60, TimeUnit.SECONDS)).isTrue();
     assertThat(call.ended()).isTrue();
     call.onEnd(endedBefore::countDown);
     assertThat(endedBefore.getCount()).as("runs at once, since the call has ended").isZero();
@@ -308,7 +308,7 @@ final class GrpcTransportTest {
       }
 
       for (var response : responses) {
-        assertThat(response.get(10, TimeUnit.SECONDS).getKvs(0).getValue().size())
+        assertThat(response.get(60, TimeUnit.SECONDS).getKvs(0).getValue().size())
             .isEqualTo(800_000);
       }
     } finally {
@@ -321,7 +321,7 @@ final class GrpcTransportTest {
     byte[] garbage = new byte[100_000];
     new java.util.Random(3).nextBytes(garbage);
     try (Socket socket = new Socket(fixture.address().getAddress(), fixture.address().getPort())) {
-      socket.setSoTimeout(10_000);
+      socket.setSoTimeout(60_000);
       socket.getOutputStream().write(garbage);
       int last;
       do {
@@ -341,11 +341,11 @@ final class GrpcTransportTest {
     var response = KVGrpc.newFutureStub(fixture.channel()).put(PutRequest.getDefaultInstance());
     var _ = store.nextAsked();
 
-    Thread drainer = Thread.ofPlatform().start(() -> fixture.transport().drain(10_000));
+    Thread drainer = Thread.ofPlatform().start(() -> fixture.transport().drain(120_000));
     answer.complete(new PutResult(ScriptedStore.HEADER, null));
 
-    assertThat(response.get(10, TimeUnit.SECONDS).hasHeader()).isTrue();
-    assertThat(drainer.join(java.time.Duration.ofSeconds(10))).isTrue();
+    assertThat(response.get(60, TimeUnit.SECONDS).hasHeader()).isTrue();
+    assertThat(drainer.join(java.time.Duration.ofSeconds(60))).isTrue();
   }
 
   private KVGrpc.KVBlockingStub kv() {

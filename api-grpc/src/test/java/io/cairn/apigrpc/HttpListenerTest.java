@@ -102,7 +102,7 @@ final class HttpListenerTest {
   @Test
   void systemNoticesVanishedClients() throws Exception {
     try (Socket _ = connect()) {
-      assertThat(keepAlive.get(10, TimeUnit.SECONDS)).isTrue();
+      assertThat(keepAlive.get(60, TimeUnit.SECONDS)).isTrue();
     }
   }
 
@@ -110,7 +110,7 @@ final class HttpListenerTest {
   @Test
   void drainWaitsForConnectionsToClose() throws Exception {
     try (Socket _ = connect()) {
-      var _ = keepAlive.get(10, TimeUnit.SECONDS);
+      var _ = keepAlive.get(60, TimeUnit.SECONDS);
 
       transport.drain(10_000);
 

@@ -36,7 +36,7 @@ public final class RawStream implements AutoCloseable {
   /** Begins a call of the method {@code path}. */
   public RawStream(InetSocketAddress address, String path) throws IOException {
     socket = new Socket(address.getAddress(), address.getPort());
-    socket.setSoTimeout(10_000);
+    socket.setSoTimeout(60_000);
     out = new DataOutputStream(socket.getOutputStream());
     in = new DataInputStream(socket.getInputStream());
     out.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");

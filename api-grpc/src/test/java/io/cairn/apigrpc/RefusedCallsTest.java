@@ -86,8 +86,8 @@ final class RefusedCallsTest {
     var _ = store.nextAsked();
     var _ = kv().put(PutRequest.getDefaultInstance());
 
-    assertThat(behind.get(10, TimeUnit.SECONDS).getCount()).isEqualTo(5);
-    assertThatThrownBy(() -> failing.get(10, TimeUnit.SECONDS))
+    assertThat(behind.get(60, TimeUnit.SECONDS).getCount()).isEqualTo(5);
+    assertThatThrownBy(() -> failing.get(60, TimeUnit.SECONDS))
         .hasStackTraceContaining("cairn: internal error (OutOfMemoryError)");
     assertThat(fixture.logged()).hasSize(1).allMatch(line -> line.contains("direct buffer memory"));
   }

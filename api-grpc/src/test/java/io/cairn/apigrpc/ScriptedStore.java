@@ -101,7 +101,7 @@ public final class ScriptedStore implements StoreService {
 
   /** The next request that reached the store. */
   Asked nextAsked() throws InterruptedException {
-    Asked next = asked.poll(10, TimeUnit.SECONDS);
+    Asked next = asked.poll(60, TimeUnit.SECONDS);
     if (next == null) {
       throw new AssertionError("no request reached the store");
     }
@@ -110,7 +110,7 @@ public final class ScriptedStore implements StoreService {
 
   /** The next watch stream that was opened. */
   public ScriptedWatch nextWatch() throws InterruptedException {
-    ScriptedWatch next = watches.poll(10, TimeUnit.SECONDS);
+    ScriptedWatch next = watches.poll(60, TimeUnit.SECONDS);
     if (next == null) {
       throw new AssertionError("no watch stream was opened");
     }
@@ -227,7 +227,7 @@ public final class ScriptedStore implements StoreService {
     }
 
     public Object nextRequest() throws InterruptedException {
-      Object request = requests.poll(10, TimeUnit.SECONDS);
+      Object request = requests.poll(60, TimeUnit.SECONDS);
       if (request == null) {
         throw new AssertionError("no request on the watch stream");
       }

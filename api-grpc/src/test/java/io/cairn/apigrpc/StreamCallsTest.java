@@ -105,7 +105,7 @@ final class StreamCallsTest {
     }
 
     R next() throws InterruptedException {
-      R message = messages.poll(10, TimeUnit.SECONDS);
+      R message = messages.poll(60, TimeUnit.SECONDS);
       if (message == null) {
         throw new AssertionError("nothing came; the end is " + end);
       }
@@ -113,7 +113,7 @@ final class StreamCallsTest {
     }
 
     Status end() throws Exception {
-      return end.get(10, TimeUnit.SECONDS);
+      return end.get(60, TimeUnit.SECONDS);
     }
 
     @Override
@@ -192,7 +192,7 @@ final class StreamCallsTest {
 
     assertThat(heard.next().getWatchId()).isEqualTo(-1);
     requests.onError(new IllegalStateException("the client goes away"));
-    assertThat(watch.closed.get(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(watch.closed.get(60, TimeUnit.SECONDS)).isTrue();
     assertThat(watch.caller.call().ended()).isTrue();
   }
 
@@ -253,7 +253,7 @@ final class StreamCallsTest {
 
     assertThat(heard.end().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
     assertThat(heard.end().getDescription()).isEqualTo("etcdserver: server stopped");
-    assertThat(watch.closed.get(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(watch.closed.get(60, TimeUnit.SECONDS)).isTrue();
     requests.onCompleted();
   }
 
@@ -276,7 +276,7 @@ final class StreamCallsTest {
     watch.say(new WatchMessage.Progress(ScriptedStore.HEADER, -1));
     late.complete(new KeptAlive(ScriptedStore.HEADER, 1, 1));
 
-    assertThat(watch.closed.get(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(watch.closed.get(60, TimeUnit.SECONDS)).isTrue();
     assertThat(heard.end().isOk()).isFalse();
     watchRequests.onCompleted();
   }

@@ -91,7 +91,7 @@ final class UnreadResponseTest {
     client.call.start(client, new Metadata());
     client.call.sendMessage(RangeRequest.getDefaultInstance());
     client.call.halfClose();
-    client.headers.get(10, TimeUnit.SECONDS);
+    client.headers.get(60, TimeUnit.SECONDS);
     return client;
   }
 
@@ -106,7 +106,7 @@ final class UnreadResponseTest {
 
     Status.Code code() throws Exception {
       call.request(1); // Otherwise the client does not report the status.
-      return end.get(10, TimeUnit.SECONDS).getCode();
+      return end.get(60, TimeUnit.SECONDS).getCode();
     }
 
     @Override

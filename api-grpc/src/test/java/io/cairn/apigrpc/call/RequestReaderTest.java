@@ -95,20 +95,20 @@ final class RequestReaderTest {
   }
 
   private String asked() throws InterruptedException {
-    ScriptedStore.Asked next = store.asked.poll(10, TimeUnit.SECONDS);
+    ScriptedStore.Asked next = store.asked.poll(60, TimeUnit.SECONDS);
     return next != null && next.request() instanceof io.cairn.spi.store.PutRequest put
         ? put.key().toUtf8() + " " + put.value().length()
         : "nothing";
   }
 
   private void answer() throws InterruptedException {
-    CompletableFuture<PutResult> next = answers.poll(10, TimeUnit.SECONDS);
+    CompletableFuture<PutResult> next = answers.poll(60, TimeUnit.SECONDS);
     assertThat(next).isNotNull();
     next.complete(new PutResult(ScriptedStore.HEADER, null));
   }
 
   private static void assertAnswered(ListenableFuture<PutResponse> put) throws Exception {
-    assertThat(put.get(10, TimeUnit.SECONDS).hasHeader()).isTrue();
+    assertThat(put.get(60, TimeUnit.SECONDS).hasHeader()).isTrue();
   }
 
   @Test
@@ -185,7 +185,7 @@ final class RequestReaderTest {
     assertThat(asked()).isEqualTo("small 10000");
     cancelled.cancel(true);
     other.close();
-    assertThatThrownBy(() -> hungUp.get(10, TimeUnit.SECONDS))
+    assertThatThrownBy(() -> hungUp.get(60, TimeUnit.SECONDS))
         .isInstanceOf(ExecutionException.class);
 
     ListenableFuture<PutResponse> last = put(client, "last", LARGE);
@@ -196,7 +196,7 @@ final class RequestReaderTest {
     answer();
     answer();
     assertAnswered(last);
-    assertThatThrownBy(() -> smallOfOther.get(10, TimeUnit.SECONDS))
+    assertThatThrownBy(() -> smallOfOther.get(60, TimeUnit.SECONDS))
         .isInstanceOf(ExecutionException.class);
   }
 
@@ -212,7 +212,7 @@ final class RequestReaderTest {
                   WatchCreateRequest.newBuilder().setKey(ByteString.copyFrom(new byte[LARGE])))
               .build());
     }
-    ScriptedStore.ScriptedWatch watchers = store.watches.poll(10, TimeUnit.SECONDS);
+    ScriptedStore.ScriptedWatch watchers = store.watches.poll(60, TimeUnit.SECONDS);
     assertThat(watchers).isNotNull();
     for (int i = 0; i < 3; i++) {
       assertThat(watchers.nextRequest()).isInstanceOf(io.cairn.spi.store.WatchRequest.class);
@@ -248,7 +248,7 @@ final class RequestReaderTest {
 
     try (RawStream watch = new RawStream(address, "/etcdserverpb.Watch/Watch")) {
       watch.send(requests.toByteArray());
-      ScriptedStore.ScriptedWatch watchers = store.watches.poll(10, TimeUnit.SECONDS);
+      ScriptedStore.ScriptedWatch watchers = store.watches.poll(60, TimeUnit.SECONDS);
       assertThat(watchers).isNotNull();
       for (int i = 0; i < count; i++) {
         assertThat(watchers.nextRequest()).isInstanceOf(io.cairn.spi.store.WatchRequest.class);

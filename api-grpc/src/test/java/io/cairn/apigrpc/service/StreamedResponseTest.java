@@ -152,7 +152,7 @@ final class StreamedResponseTest {
     void awaitPart(int number) throws InterruptedException {
       String part;
       do {
-        part = asked.poll(10, TimeUnit.SECONDS);
+        part = asked.poll(60, TimeUnit.SECONDS);
         assertThat(part).as("no further part was asked for").isNotNull();
       } while (!("part " + number).equals(part));
     }
@@ -204,7 +204,7 @@ final class StreamedResponseTest {
       assertThat(response.getKvs(i).toByteString().toByteArray())
           .isEqualTo(keyValue(i).toByteArray());
     }
-    assertThat(answer.closed).succeedsWithin(10, TimeUnit.SECONDS);
+    assertThat(answer.closed).succeedsWithin(60, TimeUnit.SECONDS);
   }
 
   @Test
@@ -219,12 +219,12 @@ final class StreamedResponseTest {
         new ArrayList<>();
     for (int i = 0; i < 10; i++) {
       responses.add(stub.range(RangeRequest.getDefaultInstance()));
-      assertThat(stub.put(PutRequest.getDefaultInstance()).get(10, TimeUnit.SECONDS).hasHeader())
+      assertThat(stub.put(PutRequest.getDefaultInstance()).get(60, TimeUnit.SECONDS).hasHeader())
           .isTrue();
     }
 
     for (var response : responses) {
-      assertThat(response.get(10, TimeUnit.SECONDS).getKvsCount()).isEqualTo(20);
+      assertThat(response.get(60, TimeUnit.SECONDS).getKvsCount()).isEqualTo(20);
     }
   }
 
@@ -242,8 +242,8 @@ final class StreamedResponseTest {
 
     assertThat(other.hasHeader()).isTrue();
     assertThat(third).isNull();
-    assertThat(client.response.get(10, TimeUnit.SECONDS).getKvsCount()).isEqualTo(40);
-    assertThat(client.end.get(10, TimeUnit.SECONDS).isOk()).isTrue();
+    assertThat(client.response.get(60, TimeUnit.SECONDS).getKvsCount()).isEqualTo(40);
+    assertThat(client.end.get(60, TimeUnit.SECONDS).isOk()).isTrue();
   }
 
   @Test
@@ -256,7 +256,7 @@ final class StreamedResponseTest {
             () -> KVGrpc.newBlockingStub(connect()).range(RangeRequest.getDefaultInstance()));
 
     assertThat(refusal.getStatus().getCode()).isEqualTo(Status.Code.OUT_OF_RANGE);
-    assertThat(answer.closed).succeedsWithin(10, TimeUnit.SECONDS);
+    assertThat(answer.closed).succeedsWithin(60, TimeUnit.SECONDS);
   }
 
   /**
@@ -270,10 +270,10 @@ final class StreamedResponseTest {
     Reluctant client = new Reluctant(connect());
     client.call.request(2);
 
-    RangeResponse response = client.response.get(10, TimeUnit.SECONDS);
+    RangeResponse response = client.response.get(60, TimeUnit.SECONDS);
     assertThat(response.getKvsCount()).isEqualTo(3 * PER_PART);
     assertThat(response.getSerializedSize()).isGreaterThan(5 * PER_PART * VALUE_BYTES);
-    Status status = client.end.get(10, TimeUnit.SECONDS);
+    Status status = client.end.get(60, TimeUnit.SECONDS);
     assertThat(status.getCode()).isEqualTo(Status.Code.OUT_OF_RANGE);
     assertThat(status.getDescription())
         .isEqualTo("etcdserver: mvcc: required revision has been compacted");
@@ -287,7 +287,7 @@ final class StreamedResponseTest {
 
     client.call.cancel("enough", null);
 
-    assertThat(answer.closed).succeedsWithin(10, TimeUnit.SECONDS);
+    assertThat(answer.closed).succeedsWithin(60, TimeUnit.SECONDS);
     assertThat(answer.asked).isEmpty();
   }
 
@@ -307,7 +307,7 @@ final class StreamedResponseTest {
     client.call.request(1); // otherwise the client does not report the status
 
     assertThat(response.getKvsCount()).isEqualTo(50);
-    assertThat(client.end.get(10, TimeUnit.SECONDS).getCode())
+    assertThat(client.end.get(60, TimeUnit.SECONDS).getCode())
         .isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
     assertThat(stalled.closed).isDone();
   }

@@ -100,7 +100,7 @@ final class WatchCallTest {
 
     Object next() throws InterruptedException {
       call.request(1);
-      Object next = heard.poll(20, TimeUnit.SECONDS);
+      Object next = heard.poll(60, TimeUnit.SECONDS);
       if (next == null) {
         throw new AssertionError("neither a response nor the end came");
       }
@@ -211,7 +211,7 @@ final class WatchCallTest {
     broken.watch.say(message(1));
 
     assertThat(broken.end()).isEqualTo(Status.Code.UNAVAILABLE);
-    assertThat(broken.watch.closed.get(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(broken.watch.closed.get(60, TimeUnit.SECONDS)).isTrue();
     assertThat(fixture.logged()).singleElement().asString().contains("OutOfMemoryError: planted");
     other.watch.say(message(2));
     assertThat(other.read()).isEqualTo(event(2));

@@ -183,12 +183,13 @@ public final class KubernetesLoad implements AutoCloseable {
 
   private static Step every(Duration interval, long begun, long end, Request request) {
     return number -> {
-      long now = System.nanoTime();
+      // The first request is sent however late its thread starts, so that each figure has a sample.
+      long now = number == 0 ? begun : System.nanoTime();
       long due = interval.isZero() ? now : begun + (number + 1) * interval.toNanos();
       if (due - end >= 0 || now - end >= 0) {
         return false;
       }
-      TimeUnit.NANOSECONDS.sleep(due - now);
+      TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
       request.send(due);
       return true;
     };

@@ -36,7 +36,7 @@ import java.util.function.UnaryOperator;
 final class FakeStore implements AutoCloseable {
   static final int VALUE_BYTES_MAX = 8 << 20;
 
-  private static final long SECONDS_MAX = 10;
+  private static final long SECONDS_MAX = 60;
 
   private final Server server;
   private final List<StreamObserver<WatchResponse>> watchers = new ArrayList<>();

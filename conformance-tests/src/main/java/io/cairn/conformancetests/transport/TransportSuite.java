@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.conformancetests.report.RuleExplainer;
 import io.cairn.conformancetests.report.TestsRule;
+import io.cairn.environment.FreePorts;
 import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.tls.ListenAddress;
@@ -67,7 +68,7 @@ abstract class TransportSuite {
   }
 
   final InetSocketAddress start(Transport transport, TransportOptions options) throws IOException {
-    return serve(transport, store, List.of(anyPort()), options).getFirst();
+    return serve(transport, store, List.of(freeAddress()), options).getFirst();
   }
 
   /** Starts a transport by the methods that the server uses for its type. */
@@ -100,10 +101,9 @@ abstract class TransportSuite {
         : transport().start(store, List.of(addresses), TransportOptions.DEFAULT);
   }
 
-  static InetSocketAddress freeAddress() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return new InetSocketAddress(socket.getInetAddress(), socket.getLocalPort());
-    }
+  /** The system gives this port to no other socket, so a test may release and bind it. */
+  static InetSocketAddress freeAddress() {
+    return new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
   }
 
   static InetSocketAddress anyPort() {
@@ -147,7 +147,7 @@ abstract class TransportSuite {
       Transport never = transport();
       Transport twice = transport();
       List<InetSocketAddress> bound =
-          serve(twice, store, List.of(anyPort(), anyPort()), TransportOptions.DEFAULT);
+          serve(twice, store, List.of(freeAddress(), freeAddress()), TransportOptions.DEFAULT);
 
       assertThatCode(
               () -> {

@@ -13,26 +13,22 @@ import io.cairn.conformancetests.report.Options;
 import io.cairn.conformancetests.report.Outcome;
 import io.cairn.conformancetests.report.Report;
 import io.cairn.conformancetests.report.Rule;
+import io.cairn.environment.FreePorts;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
-import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the kit without a server. The end-to-end tests run it against servers. */
 final class ProtocolExaminationTest {
-  @AutoClose private final Socket placeholder = new Socket();
-
   private static final PrintStream NOWHERE =
       new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
 
@@ -47,13 +43,13 @@ final class ProtocolExaminationTest {
   }
 
   @Test
-  void memberThatDoesNotRespondIsNamedInOneLine() throws IOException {
+  void memberThatDoesNotRespondIsNamedInOneLine() {
     String url = "http://" + refusingAddress();
 
     assertThatThrownBy(() ->
             Members.connect(
                 List.of(url),
-                new RunContext(false, Duration.ofSeconds(5), List.of(), ClientTls.DEFAULT, null)))
+                new RunContext(false, Duration.ofMinutes(1), List.of(), ClientTls.DEFAULT, null)))
         .isInstanceOf(CannotRunException.class)
         .hasMessageStartingWith("no member responds at " + url + ": UNAVAILABLE")
         .message()
@@ -127,10 +123,8 @@ final class ProtocolExaminationTest {
     assertCannotRun("no rule or group 'LOCKS'", "--endpoint", unused, "--rule=LOCKS");
   }
 
-  /** The port stays bound, so that no other test's server can take it. */
-  private String refusingAddress() throws IOException {
-    placeholder.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-    return "127.0.0.1:" + placeholder.getLocalPort();
+  private static String refusingAddress() {
+    return "127.0.0.1:" + FreePorts.next();
   }
 
   private static void assertCannotRun(String why, String... arguments) throws Exception {

@@ -10,7 +10,6 @@ import io.cairn.spi.store.Operation;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.TxnRequest;
 import java.lang.management.ManagementFactory;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -51,15 +50,20 @@ final class TxnOverlapsTest {
       operations.add(put("key" + i));
       operations.add(delete("l" + i, "l" + i + "a"));
     }
+    long shallow = processorNanos(List.of(txn(operations)));
     for (int depth = 0; depth < 300; depth++) {
       operations = List.of(txn(operations));
     }
 
+    assertThat(processorNanos(operations)).isLessThan(20 * shallow);
+  }
+
+  private static long processorNanos(List<Operation> operations) {
     long began = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     boolean twice = TxnOverlaps.putsTwice(operations);
     long nanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - began;
 
     assertThat(twice).isFalse();
-    assertThat(Duration.ofNanos(nanos)).as("processor time").isLessThan(Duration.ofSeconds(3));
+    return nanos;
   }
 }

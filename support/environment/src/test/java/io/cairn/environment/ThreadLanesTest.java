@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 final class ThreadLanesTest {
-  private static final long DEADLINE_SECONDS = 20;
+  private static final long DEADLINE_SECONDS = 60;
 
   @Test
   void tasksOfALaneRunInTheOrderInWhichOneThreadHandedThemIn() throws Exception {

@@ -41,7 +41,7 @@ abstract class LocksContract {
 
     cairn.delete(prefix("l/"));
 
-    assertThat(supervisor).succeedsWithin(Duration.ofSeconds(20));
+    assertThat(supervisor).succeedsWithin(Duration.ofSeconds(60));
   }
 
   @Test

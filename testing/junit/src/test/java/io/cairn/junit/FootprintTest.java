@@ -9,14 +9,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Stores are quick to start and small, so that each test can have one. */
 @Tag("slow")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs Linux's /proc")
 final class FootprintTest {
   private static final Pattern REPORT =
-      Pattern.compile(
-          "start (?<start>\\d+) processor (?<processor>\\d+)\\s+memory (?<memory>\\d+)\\s*");
-  private static final long START_MICROS_MAX = 50_000;
+      Pattern.compile("start (?<start>\\d+)\\s+memory (?<memory>\\d+)\\s*");
+  private static final long START_BYTES_MAX = 2 << 20;
   private static final long MEMORY_KILOBYTES_MAX = 512 << 10;
 
   @Test
@@ -37,8 +39,8 @@ final class FootprintTest {
     assertThat(program.waitFor()).as(said).isZero();
     Matcher report = REPORT.matcher(said);
     assertThat(report.matches()).as(said).isTrue();
-    // The test checks CPU time instead of elapsed time, because the machine may be busy.
-    assertThat(Long.parseLong(report.group("processor"))).as(said).isLessThan(START_MICROS_MAX);
+    // Allocation stands for the work of a start, because it is the same on every machine.
+    assertThat(Long.parseLong(report.group("start"))).as(said).isLessThan(START_BYTES_MAX);
     assertThat(Long.parseLong(report.group("memory"))).as(said).isLessThan(MEMORY_KILOBYTES_MAX);
   }
 }

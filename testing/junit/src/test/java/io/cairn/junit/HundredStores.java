@@ -17,21 +17,17 @@ final class HundredStores {
   private HundredStores() {}
 
   /**
-   * Prints the elapsed time and the CPU time to start an additional store, both in microseconds.
-   * Then prints the peak memory of the process in kilobytes.
+   * Prints the bytes that the start of an additional store allocates. Then prints the peak memory
+   * of the process in kilobytes.
    */
   public static void main(String[] arguments) throws Exception {
     List<TestStore> stores = new ArrayList<>();
-    long[] micros = new long[STORES];
-    long[] processor = new long[STORES];
-    var system =
-        (com.sun.management.OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+    long[] allocated = new long[STORES];
+    var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
     for (int i = 0; i < STORES; i++) {
-      long used = system.getProcessCpuTime();
-      long began = System.nanoTime();
+      long before = threads.getTotalThreadAllocatedBytes();
       TestStore store = TestStore.start();
-      micros[i] = (System.nanoTime() - began) / 1000;
-      processor[i] = (system.getProcessCpuTime() - used) / 1000;
+      allocated[i] = threads.getTotalThreadAllocatedBytes() - before;
       store.put("key", "value" + i);
       var _ = store.endpoint();
       stores.add(store);
@@ -48,9 +44,8 @@ final class HundredStores {
             .findFirst()
             .orElseThrow();
     stores.forEach(TestStore::close);
-    Arrays.sort(micros, 1, STORES);
-    Arrays.sort(processor, 1, STORES);
-    System.out.println("start " + micros[STORES / 2] + " processor " + processor[STORES / 2]);
+    Arrays.sort(allocated);
+    System.out.println("start " + allocated[STORES / 2]);
     System.out.println("memory " + kilobytes);
   }
 }

@@ -178,6 +178,7 @@ final class InterceptorsTest {
 
   @Test
   void hangingCheckIsRefusedEvenIfItReturnsLater() throws Exception {
+    CountDownLatch entered = new CountDownLatch(1);
     CountDownLatch interrupted = new CountDownLatch(1);
     try (PluginServer server =
         start(
@@ -186,13 +187,17 @@ final class InterceptorsTest {
                 0,
                 Duration.ofSeconds(1),
                 _ -> {
+                  entered.countDown();
                   try {
                     new CountDownLatch(1).await();
                   } catch (InterruptedException e) {
                     interrupted.countDown();
                   }
                 }))) {
-      assertRefused(server.store().kv().put(CLIENT, PUT), Refusal.UNAVAILABLE);
+      // A request may also time out before a worker takes it.
+      do {
+        assertRefused(server.store().kv().put(CLIENT, PUT), Refusal.UNAVAILABLE);
+      } while (entered.getCount() > 0);
 
       interrupted.await();
       assertThat(

@@ -115,6 +115,7 @@ final class RoutesTest {
     Route splits =
         new Route.Http(
             "GET", "/splits", (_, _) -> RouteResponse.text("").withHeader("A", "b\r\nC: d"));
+    CompletableFuture<Boolean> entered = new CompletableFuture<>();
     CompletableFuture<Boolean> ended = new CompletableFuture<>();
     Route hangs =
         new Route.Http(
@@ -122,6 +123,7 @@ final class RoutesTest {
             "/",
             (_, context) -> {
               context.caller().call().onEnd(() -> ended.complete(true));
+              entered.complete(true);
               return context.await(new CompletableFuture<>());
             });
     try (PluginServer server =
@@ -129,7 +131,10 @@ final class RoutesTest {
             new Given("t", splits, constant("GET", "/ok")),
             new Given("hangs", Duration.ofSeconds(1), List.of(hangs)))) {
       assertThat(server.http("GET", "/plugins/t/splits", "")).startsWith("500").contains("'t'");
-      assertThat(server.http("GET", "/plugins/hangs/", "")).startsWith("503");
+      // A request may also time out before a worker takes it.
+      do {
+        assertThat(server.http("GET", "/plugins/hangs/", "")).startsWith("503");
+      } while (!entered.isDone());
       assertThat(ended).succeedsWithin(Duration.ofMinutes(1));
       assertThat(server.http("GET", "/plugins/t/ok", "")).isEqualTo("200 /ok");
     }
