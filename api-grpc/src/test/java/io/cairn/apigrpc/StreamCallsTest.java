@@ -370,21 +370,22 @@ final class StreamCallsTest {
           return confirmed.thenApply(_ -> new KeptAlive(ScriptedStore.HEADER, id, ttl));
         };
     Heard<LeaseKeepAliveRequest, LeaseKeepAliveResponse> heard = new Heard<>(false);
-    StreamObserver<LeaseKeepAliveRequest> requests = LeaseGrpc.newStub(fixture.channel()).leaseKeepAlive(heard);
+    StreamObserver<LeaseKeepAliveRequest> requests =
+        LeaseGrpc.newStub(fixture.channel()).leaseKeepAlive(heard);
 
-    for (long id = 1; id <= 300; id++) {
+    for (long id = 1; id <= 4200; id++) {
       requests.onNext(LeaseKeepAliveRequest.newBuilder().setID(id).build());
     }
     requests.onCompleted();
-    for (long id = 1; id <= 256; id++) {
+    for (long id = 1; id <= 4096; id++) {
       assertThat(store.nextAsked().request()).isEqualTo(id);
     }
     confirmed.complete(true);
 
-    for (long id = 1; id <= 300; id++) {
+    for (long id = 1; id <= 4200; id++) {
       LeaseKeepAliveResponse response = heard.next();
       assertThat(response.getID()).isEqualTo(id);
-      assertThat(response.getTTL()).isEqualTo(id <= 256 ? 10 : 20);
+      assertThat(response.getTTL()).isEqualTo(id <= 4096 ? 10 : 20);
     }
     assertThat(heard.end().isOk()).isTrue();
   }

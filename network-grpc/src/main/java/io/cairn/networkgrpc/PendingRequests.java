@@ -15,7 +15,7 @@ import java.util.concurrent.TimeoutException;
 /** The requests to one member that await a response. */
 @OnLane("peer-network")
 final class PendingRequests {
-  private static final int WAITING_MAX = 1024;
+  private static final int WAITING_MAX = 16_384;
 
   private record Waiting(CompletableFuture<Bytes> response, Scheduler.Cancellable timeout) {}
 

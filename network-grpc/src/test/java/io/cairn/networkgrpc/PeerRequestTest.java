@@ -148,17 +148,19 @@ final class PeerRequestTest {
 
   @Test
   void unansweredRequestsAreBounded() throws Exception {
-    try (TestMember one = new TestMember(1, 1).start();
+    var longQueue = new PeerNetworkOptions(List.of(), null, 1 << 20, 1 << 22, 20_000, 60_000, 256);
+    try (TestMember one =
+            new TestMember(new PeerIdentity(TestMember.CLUSTER, 1, 101, 1), longQueue).start();
         TestMember two = new TestMember(2, 1)) {
       two.network.respond((from, request) -> new CompletableFuture<>());
       two.start();
       TestMember.connect(one, two);
-      for (int i = 0; i < 1024; i++) {
+      for (int i = 0; i < 16_384; i++) {
         var _ = one.network.request(2, Bytes.utf8("x"), LONG);
       }
 
       assertThatThrownBy(() -> get(one.network.request(2, Bytes.utf8("x"), LONG)))
-          .hasMessageContaining("1024 requests in flight");
+          .hasMessageContaining("16384 requests in flight");
     }
   }
 

@@ -1,15 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc.service;
 
-import io.cairn.spi.memory.MemoryCharge;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.CompletableFuture;
-import java.util.ArrayDeque;
-import java.util.Queue;
 import io.cairn.apigrpc.call.CallEnvironment;
 import io.cairn.apigrpc.call.EventLoopCall;
 import io.cairn.apigrpc.wire.LeaseMessages;
 import io.cairn.apigrpc.wire.Reply;
+import io.cairn.spi.memory.MemoryCharge;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.LeaseService;
 import io.cairn.spi.store.Reason;
@@ -17,22 +13,26 @@ import io.cairn.spi.store.StoreException;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import java.util.function.BiConsumer;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A stream of lease renewals: one response per request, in order.
  *
- * <p>Renewals overlap, because each waits for a round trip between members, and a client sends those of all its sessions on one stream. The stream ends when the client half-closes it, or when a request is refused.
+ * <p>Renewals overlap, because each waits for a round trip between members, and a client sends
+ * those of all its sessions on one stream. The stream ends when the client half-closes it, or when
+ * a request is refused.
  */
-final class KeepAliveCall extends EventLoopCall
-    implements CallEnvironment.EndlessCall {
+final class KeepAliveCall extends EventLoopCall implements CallEnvironment.EndlessCall {
 
   /** The Go client pauses this long before it opens the next stream for its sessions. */
   private static final long PAUSE_NANOS = 500_000_000;
 
   /** Further requests stay unread, as they do while the client takes no responses. */
-  private static final int PENDING_MAX = 256;
+  private static final int PENDING_MAX = 4096;
 
   /** What the store holds for a waiting renewal. */
   private static final int RENEWAL_BYTES = 1024;
@@ -43,7 +43,9 @@ final class KeepAliveCall extends EventLoopCall
   private final Queue<Renewal> pending = new ArrayDeque<>(1);
   private final MemoryCharge charge = memory().newLastingCharge();
 
-  /** Whether this call is in the loop's queue. Any thread sets this flag, and the loop clears it. */
+  /**
+   * Whether this call is in the loop's queue. Any thread sets this flag, and the loop clears it.
+   */
   private final AtomicBoolean isQueued = new AtomicBoolean();
 
   /**
@@ -95,15 +97,18 @@ final class KeepAliveCall extends EventLoopCall
     if (pending.isEmpty()) {
       beginAttempt(id);
     }
-    var result = (traced == null ? open.keepAlive(id) : traced.serve(id, () -> open.keepAlive(id))).toCompletableFuture();
+    var result =
+        (traced == null ? open.keepAlive(id) : traced.serve(id, () -> open.keepAlive(id)))
+            .toCompletableFuture();
     int bytes = pending.isEmpty() ? 0 : RENEWAL_BYTES; // The stream's own charge covers one.
     charge.add(bytes);
     pending.add(new Renewal(id, result));
     readNext = true;
-    var _ = result.whenComplete((_, _) -> {
-      charge.add(-bytes);
-      wake();
-    });
+    var _ =
+        result.whenComplete((_, _) -> {
+          charge.add(-bytes);
+          wake();
+        });
     wake();
   }
 

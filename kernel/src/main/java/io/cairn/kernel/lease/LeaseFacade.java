@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.lease;
 
-import io.cairn.kernel.peer.LeaderConfirmation;
 import io.cairn.kernel.admission.MemoryAdmission;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.lease.LeaseRegistry.Lease;
 import io.cairn.kernel.options.KernelOptions;
+import io.cairn.kernel.peer.LeaderConfirmation;
 import io.cairn.kernel.peer.LeaderForwarder;
 import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.PeerRequest;
@@ -343,7 +343,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
 
     @Override
     public PeerRequest request() {
-      return new PeerRequest.KeepAlive(id);
+      return renewer.forwarded(id);
     }
 
     @Override

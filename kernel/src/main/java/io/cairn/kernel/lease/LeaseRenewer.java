@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.lease;
 
-import io.cairn.kernel.peer.LeaderConfirmation;
 import io.cairn.kernel.lease.LeaseClock.Renewal;
 import io.cairn.kernel.lease.LeaseRegistry.Lease;
+import io.cairn.kernel.peer.LeaderConfirmation;
 import io.cairn.kernel.peer.PeerRequest;
 import io.cairn.kernel.peer.PeerResponse;
 import io.cairn.kernel.request.MemberStatus;
@@ -96,11 +96,22 @@ final class LeaseRenewer {
     return clock.term() != 0;
   }
 
+  /** Returns the request with which this member forwards a renewal, and vouches for its leader. */
+  PeerRequest forwarded(long id) {
+    return new PeerRequest.KeepAlive(id, memberStatus.memberId(), consensus.vouchedTerm());
+  }
+
   /** Handles a renewal that another member forwards on behalf of a client. */
   CompletionStage<PeerResponse> serve(PeerRequest.KeepAlive request) {
     CompletableFuture<KeptAlive> kept = new CompletableFuture<>();
     Runnable notHere = () -> refuse(kept, new Reason.NotLeader());
-    if (isKeeping()) {
+    long term = clock.term();
+    if (term != 0
+        && term == request.vouchedTerm()
+        && confirmation.isConfirmedBy(List.of(request.sender()), term)
+        && leadsIn(term)) {
+      renew(request.lease(), 0, kept, notHere, false);
+    } else if (term != 0) {
       renew(request.lease(), 0, kept, notHere);
     } else {
       notHere.run();

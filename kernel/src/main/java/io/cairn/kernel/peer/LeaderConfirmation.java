@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.peer;
 
-import io.cairn.spi.consensus.ConsensusStatus;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.spi.consensus.Consensus;
+import io.cairn.spi.consensus.ConsensusStatus;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.ThreadSafe;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ public final class LeaderConfirmation {
   private final List<CompletableFuture<Long>> unpolled = new ArrayList<>();
 
   /** Creates an instance whose state belongs to {@code lane}. */
-public LeaderConfirmation(ServiceContext context, PeerCalls calls, Lane lane) {
+  public LeaderConfirmation(ServiceContext context, PeerCalls calls, Lane lane) {
     this.context = context;
     this.consensus = context.consensus();
     this.calls = calls;
@@ -59,14 +59,14 @@ public LeaderConfirmation(ServiceContext context, PeerCalls calls, Lane lane) {
     unpolled.clear();
     long term = late.isEmpty() ? 0 : consensus.vouchedTerm();
     // A leader knows what is committed only after an entry of its own term.
-boolean hasBegun = context.statePublisher().state().appliedTerm() == term;
-ConsensusStatus status = consensus.status();
-if (term == 0 || !hasBegun || !status.leadership().self()) {
-return;
-}
+    boolean hasBegun = context.statePublisher().state().appliedTerm() == term;
+    ConsensusStatus status = consensus.status();
+    if (term == 0 || !hasBegun || !status.leadership().self()) {
+      return;
+    }
     long self = context.memberStatus().memberId();
     long timeoutNanos = context.options().requestTimeoutMillis() * 1_000_000L;
-    List<Long> vouching = new ArrayList<>(List.of(self));
+    List<Long> vouching = new ArrayList<>();
     for (long voter : status.configuration().voters()) {
       if (voter != self) {
         // If too few respond, consensus reports the failure.
@@ -76,7 +76,7 @@ return;
               if (response instanceof PeerResponse.Serving report && report.vouchedTerm() == term) {
                 lane.execute(() -> {
                   vouching.add(voter);
-                  if (isMajority(vouching) && consensus.vouchedTerm() == term) {
+                  if (isConfirmedBy(vouching, term)) {
                     late.forEach(confirmed -> confirmed.complete(status.committedIndex()));
                   }
                 });
@@ -86,8 +86,11 @@ return;
     }
   }
 
-  private boolean isMajority(List<Long> members) {
+  /** Whether the members that have vouched for {@code term} form a majority with this one. */
+  public boolean isConfirmedBy(List<Long> vouching, long term) {
+    long self = context.memberStatus().memberId();
     List<Long> voters = consensus.status().configuration().voters();
-    return members.stream().filter(voters::contains).count() > voters.size() / 2;
+    long count = voters.stream().filter(voter -> voter == self || vouching.contains(voter)).count();
+    return count > voters.size() / 2 && consensus.vouchedTerm() == term;
   }
 }

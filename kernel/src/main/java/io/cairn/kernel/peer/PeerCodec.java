@@ -53,7 +53,8 @@ final class PeerCodec {
 
   static Bytes encode(PeerRequest request) {
     return switch (request) {
-      case PeerRequest.KeepAlive(long lease) -> message(KEEP_ALIVE, lease);
+      case PeerRequest.KeepAlive(long lease, long sender, long term) ->
+          term == 0 ? message(KEEP_ALIVE, lease) : message(KEEP_ALIVE, lease, sender, term);
       case PeerRequest.TimeToLive(long lease, boolean keys) ->
           message(TIME_TO_LIVE, lease, keys ? 1 : 0);
       case PeerRequest.Promote(long member) -> message(PROMOTE, member);
@@ -82,7 +83,10 @@ final class PeerCodec {
     try {
       byte kind = in.get();
       return switch (kind) {
-        case KEEP_ALIVE -> new PeerRequest.KeepAlive(in.getLong());
+        case KEEP_ALIVE ->
+            in.remaining() > Long.BYTES
+                ? new PeerRequest.KeepAlive(in.getLong(), in.getLong(), in.getLong())
+                : new PeerRequest.KeepAlive(in.getLong(), 0, 0);
         case TIME_TO_LIVE -> new PeerRequest.TimeToLive(in.getLong(), in.getLong() != 0);
         case PROMOTE -> new PeerRequest.Promote(in.getLong());
         case INSPECT -> new PeerRequest.Inspect(Bytes.copyOf(in));

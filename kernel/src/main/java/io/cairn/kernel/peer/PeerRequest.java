@@ -6,8 +6,12 @@ import io.cairn.spi.store.Bytes;
 
 /** A request to another member's kernel. Most requests go to the leader. */
 public sealed interface PeerRequest {
-  /** Renews a lease. */
-  record KeepAlive(long lease) implements PeerRequest {}
+  /**
+   * Renews a lease. R6 sends only the first field.
+   *
+   * @param vouchedTerm as consensus reported it on {@code sender}, after the client's request
+   */
+  record KeepAlive(long lease, long sender, long vouchedTerm) implements PeerRequest {}
 
   /**
    * Queries the remaining time of a lease.

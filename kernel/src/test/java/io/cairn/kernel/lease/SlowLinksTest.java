@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.lease;
 
-import io.cairn.spi.consensus.Leadership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.kernel.availability.AvailabilityMonitor;
@@ -11,12 +10,14 @@ import io.cairn.kernel.peer.PeerResponse;
 import io.cairn.kernel.virtual.LocalNetwork;
 import io.cairn.kernel.virtual.MobileCall;
 import io.cairn.spi.consensus.Configuration;
+import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,13 +35,17 @@ final class SlowLinksTest {
   /** What the peers report. The others are silent. */
   private final Map<Long, PeerResponse.Serving> reports = new HashMap<>();
 
+  private final Map<Long, PeerCalls> peers = new HashMap<>();
   private long roundTripMillis = 1;
 
   @BeforeEach
   void lead() {
     for (long peer : List.of(2L, 3L, 4L, 5L, 6L)) {
-      new PeerCalls(network.join(peer, LeaseWorld.url(peer)))
-          .serve(request -> respond(peer, request));
+      var endpoint = network.join(peer, LeaseWorld.url(peer));
+      endpoint.reach(1, List.of(LeaseWorld.url(1)));
+      var calls = new PeerCalls(endpoint);
+      peers.put(peer, calls);
+      calls.serve(request -> respond(peer, request));
       world.network.reach(peer, List.of(LeaseWorld.url(peer)));
     }
     world.configuration = new Configuration(List.of(1L, 2L, 3L), List.of());
@@ -101,6 +106,24 @@ final class SlowLinksTest {
     var confirmed = world.keepAlive(1);
     world.time.passMillis(300);
     assertThat(confirmed).isCompleted();
+  }
+
+  @Test
+  void forwardingVoterOfTheSameTermCompletesTheMajority() {
+    assertThat(forward(2, TERM)).isCompleted();
+    assertThat(forward(2, TERM + 1)).isNotDone();
+    assertThat(forward(2, 0)).isNotDone();
+    assertThat(forward(6, TERM)).isNotDone();
+    world.configuration = new Configuration(List.of(1L, 2L, 3L, 4L), List.of());
+    assertThat(forward(2, TERM)).isNotDone();
+  }
+
+  private CompletableFuture<PeerResponse> forward(long sender, long term) {
+    var response =
+        Objects.requireNonNull(peers.get(sender))
+            .ask(1, new PeerRequest.KeepAlive(1, sender, term), 1_000_000_000);
+    world.time.run();
+    return response.toCompletableFuture();
   }
 
   @Test

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 final class PeerCodecTest {
   static final List<PeerRequest> REQUESTS =
       List.of(
-          new PeerRequest.KeepAlive(-7),
+          new PeerRequest.KeepAlive(-7, 0, 0),
           new PeerRequest.MemoryLimits(),
           new PeerRequest.WindowHash(-1, new RevisionKey(7, 3, false), 9, 1 << 20),
           new PeerRequest.Compared(new RevisionKey(7, 3, false), 9, 1_700_000_000_000L),
