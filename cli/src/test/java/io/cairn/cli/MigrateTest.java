@@ -60,7 +60,7 @@ final class MigrateTest {
                 .formatted(data, pair.from(), pair.to()));
     assertThat(run.err())
         .containsSubsequence(
-            "copying: 10000 of 30401 rows (32%), step 1 of 2",
+            "copying: 3938 of 30401 rows (12%), step 1 of 2",
             "copying: 30401 of 30401 rows (100%), step 1 of 2\n",
             "comparing: 30401 of 30401 rows (100%), step 2 of 2\n");
     assertThat(engines(data)).containsExactly("engine-2");
