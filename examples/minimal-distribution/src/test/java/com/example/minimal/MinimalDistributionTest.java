@@ -10,7 +10,6 @@ import io.cairn.authrbac.RbacPlugin;
 import io.cairn.distribution.Distribution;
 import io.cairn.distribution.EmbeddedServer;
 import io.cairn.distribution.plugins.DropIns;
-import io.cairn.environment.FreePorts;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthRequest.Permission;
 import io.cairn.spi.store.Bytes;
@@ -20,6 +19,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,7 +71,8 @@ final class MinimalDistributionTest {
   private void assertRedisClientLogsIn(Distribution distribution, String... more) throws Exception {
     String hash = OpenBSDBCrypt.generate("secret".toCharArray(), new byte[16], 4);
     Path accounts = Files.writeString(directory.resolve("htpasswd"), "ann:" + hash + ":shop\n");
-    int port = FreePorts.next();
+    Socket reservation = reservePort();
+    int port = reservation.getLocalPort();
     List<String> options = new ArrayList<>(List.of(more));
     options.addAll(
         List.of(
@@ -80,8 +81,8 @@ final class MinimalDistributionTest {
             "--htpasswd-file=" + accounts,
             "--resp-port=" + port));
 
-    try (EmbeddedServer server =
-            EmbeddedServer.start(distribution, options.toArray(String[]::new));
+    try (reservation;
+        EmbeddedServer server = EmbeddedServer.start(distribution, options.toArray(String[]::new));
         Socket client = new Socket(LOOPBACK, port)) {
       enableAccessControl(server);
       var responses = new BufferedReader(new InputStreamReader(client.getInputStream(), UTF_8));
@@ -117,5 +118,13 @@ final class MinimalDistributionTest {
       }
       client.getOutputStream().write(request.toString().getBytes(UTF_8));
     }
+  }
+
+  /** Keeps the system from assigning a port, on which the server can still listen. */
+  private static Socket reservePort() throws IOException {
+    var socket = new Socket();
+    socket.setReuseAddress(true);
+    socket.bind(new InetSocketAddress(LOOPBACK, 0));
+    return socket;
   }
 }
