@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 @OnLane("peer-network")
 final class Inbound implements BatchStream.Receiver {
   private static final int REQUESTS_IN_FLIGHT_MAX = 256;
-private static final int REPORTS_PER_SILENCE = 10;
+  private static final int REPORTS_PER_SILENCE = 10;
 
   private final PeerEnvironment environment;
   private final Peer peer;
@@ -35,7 +35,7 @@ private static final int REPORTS_PER_SILENCE = 10;
   private boolean isOpened;
   private boolean isClosed;
   private int inFlight;
-private long nextReportNanos;
+  private long nextReportNanos;
 
   /**
    * Takes over {@code stream}.
@@ -54,7 +54,7 @@ private long nextReportNanos;
     this.peer = peer;
     this.channel = channel;
     this.stream = stream;
-this.nextReportNanos = environment.time().nanos();
+    this.nextReportNanos = environment.time().nanos();
     this.batches = new BatchStream(stream, environment.options(), this);
     stream.listen(batches);
   }
@@ -84,7 +84,8 @@ this.nextReportNanos = environment.time().nanos();
     peer.heard();
     long now = environment.time().nanos();
     if (channel == Channel.CONSENSUS && now - nextReportNanos >= 0) {
-      nextReportNanos = now + environment.options().silenceMillis() * 1_000_000L / REPORTS_PER_SILENCE;
+      nextReportNanos =
+          now + environment.options().silenceMillis() * 1_000_000L / REPORTS_PER_SILENCE;
       environment.callbacks().watcher.receiving(peer.id());
     }
     whenBuffering.accept(this);

@@ -287,7 +287,7 @@ final class GrpcPeerNetworkTest {
       one.network.send(2, Channel.CONSENSUS, Bytes.of(new byte[1 << 20]));
 
       two.events.await("CONSENSUS 1 1048576 bytes");
-assertThat(two.receiving).as("the reports of its parts").containsOnly(1L);
+      assertThat(two.receiving).as("the reports of its parts").containsOnly(1L);
       assertThat(one.events.count("because it is too large")).isEqualTo(1);
     }
   }

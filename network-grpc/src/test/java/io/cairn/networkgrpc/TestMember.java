@@ -29,7 +29,7 @@ final class TestMember implements AutoCloseable {
 
   final Events events = new Events();
   final BlockingQueue<Long> receiving = new LinkedBlockingQueue<>();
-final BlockingQueue<Long> gone = new LinkedBlockingQueue<>();
+  final BlockingQueue<Long> gone = new LinkedBlockingQueue<>();
   final GrpcPeerNetwork network;
   final PeerIdentity self;
   private final RealTime time = new RealTime();
@@ -141,12 +141,12 @@ final BlockingQueue<Long> gone = new LinkedBlockingQueue<>();
     }
 
     @Override
-public void receiving(long member) {
-receiving.add(member);
-}
+    public void receiving(long member) {
+      receiving.add(member);
+    }
 
-@Override
-public void gone(long member) {
+    @Override
+    public void gone(long member) {
       gone.add(member);
     }
 

@@ -47,8 +47,7 @@ final class ArchiveVerifyCommand implements Command {
     return ScratchEngine.addOptions(
             OpenArchive.Selectors.TO.addTo(verify), "the temporary directory")
         .addOption(
-            SharedOptions.flag(
-                ALL, "Also check objects that are not needed for this revision."));
+            SharedOptions.flag(ALL, "Also check objects that are not needed for this revision."));
   }
 
   @Override

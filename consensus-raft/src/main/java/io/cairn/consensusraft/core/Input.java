@@ -83,8 +83,8 @@ public sealed interface Input {
   /** The process of {@code peer} has probably exited. */
   record Gone(long peer) implements Input {}
 
-/** A long message of {@code peer} is arriving, and holds up its later ones. */
-record Receiving(long peer) implements Input {}
+  /** A long message of {@code peer} is arriving, and holds up its later ones. */
+  record Receiving(long peer) implements Input {}
 
   /**
    * Entries that were read from the log, to be sent to a follower or applied on this member.

@@ -113,7 +113,7 @@ public final class RaftCore {
       }
       case Input.Gone gone -> elections.onGone(gone.peer());
       case Input.Receiving receiving -> receiving(receiving.peer());
-case Input.Paged paged -> {
+      case Input.Paged paged -> {
         if (paged.to() == state.self) {
           state.readsBack = false;
           state.log.restore(paged.entries());
@@ -399,7 +399,7 @@ case Input.Paged paged -> {
       return;
     }
     replication.onHeard(leader, from);
-leader.awaitedBy(from, state.commit);
+    leader.awaitedBy(from, state.commit);
     // Skip the round of heartbeats if this leader and the follower form a quorum. The request
     // itself proves that the follower was still in this term after its reads began. So no newer
     // leader can have been elected before those reads.

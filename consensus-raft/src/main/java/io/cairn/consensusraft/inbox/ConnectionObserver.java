@@ -28,12 +28,12 @@ public final class ConnectionObserver implements PeerNetwork.Watcher {
   }
 
   @Override
-public void receiving(long member) {
-inbox.report(new Input.Receiving(member));
-}
+  public void receiving(long member) {
+    inbox.report(new Input.Receiving(member));
+  }
 
-@Override
-public void gone(long member) {
+  @Override
+  public void gone(long member) {
     inbox.report(new Input.Gone(member));
   }
 

@@ -269,11 +269,13 @@ final class RaftCoreTest {
   @Test
   void longMessageOfTheLeaderCausesNoElection() {
     RaftCore core = follower(new HardState(1, 0, 1), entry(1, 1));
-    core.step(List.of(new Input.Receive(new Message.Heartbeat(new Message.Header(2, 1, 1, 0), 1, 0))));
+    core.step(
+        List.of(new Input.Receive(new Message.Heartbeat(new Message.Header(2, 1, 1, 0), 1, 0))));
 
     for (int i = 0; i < 50; i++) {
       assertThat(core.step(List.of(new Input.Tick(), new Input.Receiving(2))).send())
-          .singleElement().matches(sent -> sent.message() instanceof Message.ReadIndexRequest);
+          .singleElement()
+          .matches(sent -> sent.message() instanceof Message.ReadIndexRequest);
     }
     assertThat(core.role().leader()).isEqualTo(2);
     for (int i = 0; i < 20; i++) {
@@ -288,7 +290,8 @@ final class RaftCoreTest {
     core.step(Collections.nCopies(10, new Input.Tick()));
     core.step(List.of(vote(2, true)));
     core.step(List.of(vote(2, false), vote(3, false)));
-    Input request = new Input.Receive(new Message.ReadIndexRequest(new Message.Header(2, 1, 2, 0), 1));
+    Input request =
+        new Input.Receive(new Message.ReadIndexRequest(new Message.Header(2, 1, 2, 0), 1));
 
     for (int i = 0; i < 60; i++) {
       core.step(List.of(new Input.Tick(), i < 30 ? request : new Input.Receiving(2)));

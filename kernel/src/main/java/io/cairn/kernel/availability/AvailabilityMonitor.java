@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.availability;
 
-import io.cairn.kernel.peer.LeaderConfirmation;
 import static io.cairn.kernel.availability.Symptoms.DOUBT;
 import static io.cairn.kernel.availability.Symptoms.ELECTION;
 import static io.cairn.kernel.availability.Symptoms.LASTING;
 import static io.cairn.kernel.availability.Symptoms.PROMPT;
 
+import io.cairn.kernel.peer.LeaderConfirmation;
 import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.PeerRequest;
 import io.cairn.kernel.peer.PeerResponse;
@@ -53,7 +53,7 @@ public final class AvailabilityMonitor {
   private final RenewalDelay renewalDelay = new RenewalDelay();
   private final PeerReports reports;
   private final Succession succession;
-private final LeaderConfirmation confirmation;
+  private final LeaderConfirmation confirmation;
   private Scheduler.@Nullable Cancellable timer;
   private boolean redirects;
 
@@ -93,7 +93,7 @@ private final LeaderConfirmation confirmation;
     this.tickNanos = context.options().electionMillis() * 1_000_000L / ELECTION;
     this.reports = new PeerReports(calls, member.memberId(), 2 * LASTING * tickNanos);
     this.confirmation = new LeaderConfirmation(context, calls, lane);
-this.succession = new Succession(context, reports, logLane::execute);
+    this.succession = new Succession(context, reports, logLane::execute);
   }
 
   /** Begins to bound waiting requests, and to end streams that lack a required leader. */
@@ -146,8 +146,10 @@ this.succession = new Succession(context, reports, logLane::execute);
       // The log may be on the disk that hangs.
       logLane.execute(() -> AvailabilityReport.log(context.log(), before, next));
     }
-    context.barrier().detour(status.leadership().self() && read.lag() > DOUBT ? confirmation::readIndex : null);
-succession.tick(status.leadership(), stuckTicks());
+    context
+        .barrier()
+        .detour(status.leadership().self() && read.lag() > DOUBT ? confirmation::readIndex : null);
+    succession.tick(status.leadership(), stuckTicks());
   }
 
   private void observeProgress(ConsensusStatus status) {

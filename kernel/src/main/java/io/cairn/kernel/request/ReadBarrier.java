@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.request;
 
-import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import io.cairn.kernel.state.State;
 import io.cairn.kernel.state.StatePublisher;
 import io.cairn.spi.consensus.Consensus;
@@ -12,6 +10,8 @@ import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,9 +82,13 @@ public final class ReadBarrier {
       return StoreFutures.refused(refusal);
     }
     Supplier<CompletionStage<Long>> indexes = detour;
-// A caller that requires a leader wants to learn of its loss.
+    // A caller that requires a leader wants to learn of its loss.
     CompletableFuture<State> reached =
-        await(indexes == null ? consensus.readIndex() : indexes.get(), caller.call(), caller.requireLeader() ? 1 : LEADERS_MAX, new CompletableFuture<>());
+        await(
+            indexes == null ? consensus.readIndex() : indexes.get(),
+            caller.call(),
+            caller.requireLeader() ? 1 : LEADERS_MAX,
+            new CompletableFuture<>());
     memberStatus.waiting().add(WaitingRequests.Kind.READ, caller, reached);
     CompletableFuture<State> passed = new CompletableFuture<>();
     var _ =
@@ -100,23 +104,26 @@ public final class ReadBarrier {
 
   /** Completes and returns {@code reached}, after asking at most {@code leaders} leaders. */
   private CompletableFuture<State> await(
-      CompletionStage<Long> readIndex, Caller.Call call, int leaders, CompletableFuture<State> reached) {
+      CompletionStage<Long> readIndex,
+      Caller.Call call,
+      int leaders,
+      CompletableFuture<State> reached) {
     readIndex.whenComplete((index, failure) -> {
-          if (failure == null) {
-            // If the call ends during the wait, fail the future instead of leaving it pending.
-            // Resources such as the memory of a large request are released only when the future
-            // completes.
-            statePublisher.whenApplied(
-                Math.max(index, statePublisher.exposedIndex()),
-                () -> reached.isDone() || call.ended(),
-                reached::complete,
-                () -> reached.completeExceptionally(canceled()));
-          } else if (mayRepeat(reasonOf(failure)) && leaders > 1 && !reached.isDone()) {
-            var _ = await(consensus.readIndex(), call, leaders - 1, reached);
-          } else {
-            reached.completeExceptionally(new StoreException(reasonOf(failure)));
-          }
-        });
+      if (failure == null) {
+        // If the call ends during the wait, fail the future instead of leaving it pending.
+        // Resources such as the memory of a large request are released only when the future
+        // completes.
+        statePublisher.whenApplied(
+            Math.max(index, statePublisher.exposedIndex()),
+            () -> reached.isDone() || call.ended(),
+            reached::complete,
+            () -> reached.completeExceptionally(canceled()));
+      } else if (mayRepeat(reasonOf(failure)) && leaders > 1 && !reached.isDone()) {
+        var _ = await(consensus.readIndex(), call, leaders - 1, reached);
+      } else {
+        reached.completeExceptionally(new StoreException(reasonOf(failure)));
+      }
+    });
     return reached;
   }
 

@@ -34,9 +34,9 @@ final class LargeDeletionTest {
           new Store(0, 1000, 1, 0),
           new Store(0, 1000, 3, 0),
           new Store(10, 1, 1, 0),
-new Store(20, 1000, 1, 0),
-new Store(30, 128, 1, 0),
-new Store(60, 1000, 1, 0),
+          new Store(20, 1000, 1, 0),
+          new Store(30, 128, 1, 0),
+          new Store(60, 1000, 1, 0),
           new Store(0, 1000, 1, 1),
           new Store(0, 1000, 1, 3));
 
@@ -47,7 +47,7 @@ new Store(60, 1000, 1, 0),
   private final List<Change> changes = new ArrayList<>();
   private long revision = 1000;
   private long fullBytes;
-private long chargedBytes;
+  private long chargedBytes;
   private long peakBytes;
 
   @AfterEach
@@ -121,7 +121,7 @@ private long chargedBytes;
     writer.publish(revision);
     fullBytes = index.publishedBytes();
     chargedBytes = index.chargedBytes();
-index.admitsUpTo(chargedBytes);
+    index.admitsUpTo(chargedBytes);
     return keys;
   }
 

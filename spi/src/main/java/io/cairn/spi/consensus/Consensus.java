@@ -95,7 +95,8 @@ public interface Consensus {
   /**
    * A term for whose leader this member vouches, or 0. If a majority of the voters, as that
    * leader's {@link #status} lists them, return the term, no later term had a leader before the
-   * first of those calls. The leader's status must also show each commit before another member can. The kernel then serves renewals and the leader's reads while {@link #readIndex} is slow.
+   * first of those calls. The leader's status must also show each commit before another member can.
+   * The kernel then serves renewals and the leader's reads while {@link #readIndex} is slow.
    */
   default long vouchedTerm() {
     return 0;

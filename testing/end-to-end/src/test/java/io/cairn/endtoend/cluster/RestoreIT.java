@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.endtoend.cluster;
 
-import io.cairn.apiprotos.etcdserverpb.PutRequest;
-import com.google.protobuf.ByteString;
-import java.util.regex.Pattern;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import com.google.protobuf.ByteString;
+import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.consensuspostgres.jdbc.PostgresServer;
 import io.cairn.endtoend.Concurrent;
 import io.cairn.endtoend.Etcdctl;
@@ -17,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,9 +76,14 @@ final class RestoreIT {
   @Test
   void heapOfARestoreDoesNotGrowWithTheBackup() throws Exception {
     Path backup = folder.resolve("backup.db");
-    try (ServerProcess server = ServerProcess.start(ServerProcess.Kind.CAIRN, folder.resolve("source"));
+    try (ServerProcess server =
+            ServerProcess.start(ServerProcess.Kind.CAIRN, folder.resolve("source"));
         GrpcClient client = new GrpcClient("127.0.0.1", server.port())) {
-      PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).setValue(ByteString.copyFrom(new byte[200_000])).build();
+      PutRequest put =
+          PutRequest.newBuilder()
+              .setKey(ByteString.copyFromUtf8("k"))
+              .setValue(ByteString.copyFrom(new byte[200_000]))
+              .build();
       for (int i = 0; i < 1500; i++) {
         var _ = client.kv().put(put);
       }
@@ -86,10 +91,23 @@ final class RestoreIT {
     }
     String tool = ServerProcess.launcher().resolveSibling("cairnutl").toString();
 
-    ServerProcess.Ended ended = ServerProcess.run(null, Map.of("CAIRN_JAVA_OPTIONS", "-Xlog:gc"), List.of(tool, "snapshot", "restore", backup.toString(), "--data-dir=" + folder.resolve("restored")));
+    ServerProcess.Ended ended =
+        ServerProcess.run(
+            null,
+            Map.of("CAIRN_JAVA_OPTIONS", "-Xlog:gc"),
+            List.of(
+                tool,
+                "snapshot",
+                "restore",
+                backup.toString(),
+                "--data-dir=" + folder.resolve("restored")));
 
     assertThat(ended.exitCode()).as("%s", ended.lines()).isZero();
-    assertThat(Pattern.compile("M->(\\d+)M").matcher(String.join(" ", ended.lines())).results().map(size -> Integer.parseInt(size.group(1))))
+    assertThat(
+            Pattern.compile("M->(\\d+)M")
+                .matcher(String.join(" ", ended.lines()))
+                .results()
+                .map(size -> Integer.parseInt(size.group(1))))
         .as("megabytes in use after each collection")
         .isNotEmpty()
         .allMatch(megabytes -> megabytes < 96);

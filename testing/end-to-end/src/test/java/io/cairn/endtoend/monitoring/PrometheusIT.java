@@ -110,7 +110,8 @@ final class PrometheusIT {
       Stream.concat(Stream.of("up"), MetricsPage.of(server).values().keySet().stream())
           .map(series -> series.split("[{]", 2)[0])
           .distinct()
-          .map(name -> "  - {series: '%s{job=\"%s\"}', values: '1'}\n".formatted(name, job.group(1)))
+          .map(
+              name -> "  - {series: '%s{job=\"%s\"}', values: '1'}\n".formatted(name, job.group(1)))
           .forEach(test::append);
     }
     test.append("  promql_expr_test:\n").append(selectsOneSeries("up", ".*cairn.*"));
