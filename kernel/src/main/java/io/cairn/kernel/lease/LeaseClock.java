@@ -145,8 +145,8 @@ final class LeaseClock implements LeaseRegistry.Listener {
    */
   void promote(long newTerm, List<Lease> leases, long extensionMillis) {
     demote();
-    long now = nowMillis();
     synchronized (lock) {
+      long now = nowMillis();
       term = newTerm;
       List<Deadline> all = new ArrayList<>(leases.size());
       for (Lease lease : leases) {
@@ -192,8 +192,8 @@ final class LeaseClock implements LeaseRegistry.Listener {
 
   @Override
   public void granted(Lease lease) {
-    long now = nowMillis();
     synchronized (lock) {
+      long now = nowMillis();
       if (term != 0) {
         Deadline deadline = new Deadline(lease, after(now, lease.ttlSeconds()));
         deadlines.put(lease.id(), deadline);
@@ -235,8 +235,8 @@ final class LeaseClock implements LeaseRegistry.Listener {
 
   /** Moves the deadline of a running lease as {@link #renew} does, but promises nothing. */
   void extend(long id) {
-    long now = nowMillis();
     synchronized (lock) {
+      long now = nowMillis();
       Deadline deadline = deadlines.get(id);
       if (deadline != null && now < deadline.atMillis) {
         deadline.extendFrom(now);
@@ -246,8 +246,8 @@ final class LeaseClock implements LeaseRegistry.Listener {
 
   /** Resets a lease to its full TTL, counted from now. */
   Renewal renew(long id) {
-    long now = nowMillis();
     synchronized (lock) {
+      long now = nowMillis();
       if (term == 0) {
         return NOT_LEADING;
       }
@@ -281,9 +281,9 @@ final class LeaseClock implements LeaseRegistry.Listener {
    * exists after {@code retryMillis} is returned again.
    */
   List<Long> takeDue(int max, long retryMillis) {
-    long now = nowMillis();
     List<Long> due = new ArrayList<>();
     synchronized (lock) {
+      long now = nowMillis();
       @Nullable Check check = checks.peek();
       while (due.size() < max && check != null && check.atMillis() <= now) {
         checks.remove();
@@ -308,9 +308,9 @@ final class LeaseClock implements LeaseRegistry.Listener {
    * renewal reverts the checkpoint.
    */
   LeaseCheckpoint note(List<Long> ids, long minSeconds) {
-    long now = nowMillis();
     List<Remaining> noted = new ArrayList<>();
     synchronized (lock) {
+      long now = nowMillis();
       notes++;
       long newestGrant = 0;
       for (long id : ids) {
@@ -351,8 +351,8 @@ final class LeaseClock implements LeaseRegistry.Listener {
    * or if this member is no longer tracking deadlines in the term {@code sinceTerm}.
    */
   @Nullable LeaseRevoke revokeIfDue(long id, long sinceTerm) {
-    long now = nowMillis();
     synchronized (lock) {
+      long now = nowMillis();
       Deadline deadline = deadlines.get(id);
       return term == sinceTerm && deadline != null && deadline.atMillis <= now
           ? new LeaseRevoke(id, sinceTerm, deadline.grantIndex)
@@ -366,8 +366,8 @@ final class LeaseClock implements LeaseRegistry.Listener {
    * @return milliseconds, or null if this member has no deadline for the lease
    */
   @Nullable Long remainingMillis(long id) {
-    long now = nowMillis();
     synchronized (lock) {
+      long now = nowMillis();
       Deadline deadline = deadlines.get(id);
       return deadline == null ? null : deadline.atMillis - now;
     }
@@ -414,7 +414,10 @@ final class LeaseClock implements LeaseRegistry.Listener {
     return nowMillis + 1 + seconds * 1000;
   }
 
-  /** The current time in milliseconds, rounded down. */
+  /**
+   * The current time in milliseconds, rounded down. Call it under the lock: with an older reading,
+   * a thread could renew a lease whose revoke another has just proposed.
+   */
   private long nowMillis() {
     return Math.floorDiv(time.nanos(), 1_000_000L);
   }
