@@ -133,6 +133,9 @@ monitoring:
   # These two need the Prometheus Operator. The rules cover all stores, so enable them in one release only.
   podMonitor: false
   rules: false
+  # The label "job" of the members' metrics; "" for NAMESPACE/STATEFULSET. Give each store its own.
+  # etcd's alerts and dashboards need a name with "etcd" in it, such as cairn-etcd.
+  job: ""
   # A ConfigMap for Grafana's dashboard sidecar.
   dashboard: false
   # The labels by which Prometheus and Grafana select these objects.

@@ -19,6 +19,11 @@ spec:
           sourceLabels: [__meta_kubernetes_namespace, __meta_kubernetes_pod_name]
           separator: /
           targetLabel: instance
+        {{- with .Values.monitoring.job }}
+        - action: replace
+          replacement: {{ quote . }}
+          targetLabel: job
+        {{- end }}
 {{- end }}
 {{- if .Values.monitoring.rules }}
 ---
@@ -30,7 +35,7 @@ metadata:
 spec:
   {{- .Files.Get "files/alerts.yml" | trim | nindent 2 }}
     {{- if .Values.monitoring.podMonitor }}
-    {{- $job := print .Release.Namespace "/" $name }}
+    {{- $job := .Values.monitoring.job | default (print .Release.Namespace "/" $name) }}
     # The other rules need a member that reports, or at least a pod with an address.
     - name: {{ $name }}-release
       rules:

@@ -102,6 +102,8 @@ final class HelmChartIT {
           persistence: {storageClass: "-"}                              | storageClassName: ""
           global: {imageRegistry: mirror.example}                       | image: mirror.example/cairn:
           tls: {source: cert-manager, extraHosts: [192.0.2.1]}          | 192.0.2.1 secretName
+          monitoring: {podMonitor: true, job: a-etcd}                   | replacement: "a-etcd" targetLabel: job
+          monitoring: {podMonitor: true, rules: true, job: a-etcd}      | absent(up{job="a-etcd"})
           tls: {plaintextClients: true}                                 | --listen-client-urls=http://
           {archive: {claim: a}, restore: {from: archive, revision: 2e9}} | "to-revision=2000000000"
           restore: {from: file, claim: a, path: db, skipHashCheck: true} | skip-hash-check=true
