@@ -161,8 +161,8 @@ final class MemberAssembly {
     long heapBytes = Runtime.getRuntime().maxMemory();
     if (MemoryPlan.isHeapSmallFor(heapBytes, config.memoryBytes())) {
       log.warn(
-          "the Java heap is less than half of --memory-budget; the launcher reads the "
-              + "budget from the flag or ETCD_MEMORY_BUDGET, not from the configuration file",
+          "the Java heap is less than half of --memory-budget; remove any smaller -Xmx, and"
+              + " any flag or variable that contradicts the configuration file",
           field("heap-bytes", heapBytes),
           field("memory-budget-bytes", config.memoryBytes()));
     }

@@ -9,6 +9,7 @@ import io.cairn.distribution.config.Configuration;
 import io.cairn.tls.CertificateAuthority;
 import io.cairn.tls.CertificateAuthority.Purpose;
 import java.lang.reflect.Method;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -154,6 +155,36 @@ final class LauncherTest {
     assertThat(ended.lines()).singleElement().asString().contains(" -Xmx" + heapMegabytes + "m ");
     assertThat(Configuration.read(List.of(flag), Map.of()).resolve().memoryBytes() >> 21)
         .isEqualTo(heapMegabytes);
+  }
+
+  /** The server prints the JVM's options and its version, so it opens no port. */
+  @ParameterizedTest
+  @CsvSource({
+    "'memory-budget: 600M # a comment', UTF-8, --config-file f, 300",
+    "'{\"name\": \"a\", \"Memory-Budget\": 1.074e+09}', UTF-16, -config-file=f, 512",
+    "'memory-budget: 600M', UTF-8, --memory-budget=1G, 512",
+    "'memory-budget: 600M', UTF-8, '', 300",
+    "'memory-budget: 0', UTF-8, '', 64",
+    "'memory-budget: [', UTF-8, '', 64"
+  })
+  void heapFollowsTheConfigurationFile(
+      String content, Charset charset, String flags, long initialMegabytes) throws Exception {
+    Files.writeString(scratch.resolve("f"), content, charset);
+    Map<String, String> environment =
+        Map.of(
+            "CAIRN_JAVA_OPTIONS",
+            "-XX:+PrintCommandLineFlags",
+            flags.contains("config-file") ? "UNUSED" : "ETCD_CONFIG_FILE",
+            "f");
+
+    var ended =
+        ServerProcess.run(
+            scratch,
+            environment,
+            List.of("/bin/sh", "-c", "exec \"$0\" --version " + flags, LAUNCHER.toString()));
+
+    assertThat(ended.exitCode()).isZero();
+    assertThat(ended.lines().getFirst()).contains("InitialHeapSize=" + (initialMegabytes << 20));
   }
 
   /** A POSIX shell starts a script's background commands with SIGINT ignored. */
