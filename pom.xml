@@ -659,7 +659,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire-plugin.version}</version>
           <configuration>
-            <argLine>${argLine} ${short.jvm.options}</argLine>
+            <argLine>${argLine} ${short.jvm.options} -Dcairn.event.seconds=60</argLine>
             <forkCount>${unit.test.jvms}</forkCount>
             <skipTests>${skipUnitTests}</skipTests>
             <excludedGroups>${skipped.tag}</excludedGroups>

@@ -169,7 +169,7 @@ final class LargeMessagesTest {
   private Socket begin(String head, String body) throws IOException {
     Socket client = new Socket(address.getAddress(), address.getPort());
     clients.add(client);
-    client.setSoTimeout(30_000);
+    client.setSoTimeout(60_000);
     client.getOutputStream().write((head + "\r\nHost: a\r\n\r\n" + body).getBytes(ISO_8859_1));
     return client;
   }

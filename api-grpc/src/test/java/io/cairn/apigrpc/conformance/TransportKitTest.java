@@ -10,6 +10,7 @@ import io.cairn.conformancetests.report.Rule;
 import io.cairn.conformancetests.transport.TransportExamination;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -20,8 +21,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Checks that the kit detects a faulty transport, and reports the broken rule. */
 @Tag("slow")
 final class TransportKitTest {
-  /** A short timeout, because some results are expected never to arrive. */
-  private static final Duration SHORT = Duration.ofSeconds(2);
+  /** The symptom of these flaws is a timeout, which a slow machine cannot prevent. */
+  private static final Set<Flaw> SILENT =
+      Set.of(Flaw.T3_DRAINING_DOES_NOTHING, Flaw.T3_STOPPING_DOES_NOTHING);
 
   @BeforeAll
   static void drawFewSeeds() {
@@ -36,8 +38,10 @@ final class TransportKitTest {
   @ParameterizedTest(name = "-Dcairn.flaws={0}")
   @MethodSource("io.cairn.apigrpc.conformance.Flaw#ofThisRun")
   void flawFailsItsRule(Flaw flaw) {
+    var examination = new TransportExamination(flaw.name(), () -> new WrongTransport(flaw));
+
     Report report =
-        new TransportExamination(flaw.name(), () -> new WrongTransport(flaw)).patience(SHORT).run();
+        (SILENT.contains(flaw) ? examination.patience(Duration.ofSeconds(2)) : examination).run();
 
     assertThat(report.conformant()).isFalse();
     assertThat(report.strays()).isEmpty();

@@ -10,6 +10,7 @@ import io.cairn.apiprotos.etcdserverpb.MaintenanceGrpc;
 import io.cairn.apiprotos.etcdserverpb.WatchGrpc;
 import io.cairn.apiprotos.v3electionpb.ElectionGrpc;
 import io.cairn.apiprotos.v3lockpb.LockGrpc;
+import io.cairn.conformancetests.internal.Timeouts;
 import io.cairn.conformancetests.report.CannotRunException;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /** A connection to one member of the cluster under test. Any thread may use it. */
 final class Endpoint implements AutoCloseable {
   /** The deadline of a request: much longer than any request takes, even on a loaded machine. */
-  private static final long CALL_SECONDS_MAX = 30;
+  private static final long CALL_SECONDS_MAX = Timeouts.CALL.toSeconds();
 
   /**
    * HTTP/2's initial flow control window, which is the number of bytes that a server may send

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.protocol;
 
+import io.cairn.conformancetests.internal.Timeouts;
 import io.cairn.conformancetests.report.CannotRunException;
 import io.cairn.conformancetests.report.Catalogue;
 import io.cairn.conformancetests.report.Examination;
@@ -67,7 +68,7 @@ public final class ProtocolExamination {
   private ClientTls tls = ClientTls.DEFAULT;
   private @Nullable Login login;
   private Consumer<String> steps = line -> {};
-  private Duration timeout = Duration.ofSeconds(20);
+  private Duration timeout = Timeouts.EVENT;
   private List<String> only = List.of();
   private Consumer<String> progress = line -> {};
 
@@ -109,7 +110,10 @@ public final class ProtocolExamination {
     return this;
   }
 
-  /** Sets the time to wait for expected events. The default is 20 s. */
+  /**
+   * Sets the time to wait for expected events. The default is 20 s, or {@code
+   * -Dcairn.event.seconds}.
+   */
   public ProtocolExamination patience(Duration wanted) {
     timeout = wanted;
     return this;

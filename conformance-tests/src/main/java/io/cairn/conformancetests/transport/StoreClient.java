@@ -10,6 +10,7 @@ import io.cairn.apiprotos.etcdserverpb.WatchCreateRequest;
 import io.cairn.apiprotos.etcdserverpb.WatchGrpc;
 import io.cairn.apiprotos.etcdserverpb.WatchRequest;
 import io.cairn.apiprotos.etcdserverpb.WatchResponse;
+import io.cairn.conformancetests.internal.Timeouts;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
@@ -22,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 
 /** A client for etcd's gRPC API, with its own connection. Any thread may use it. */
 final class StoreClient implements AutoCloseable {
-  private static final long CALL_SECONDS_MAX = 30;
+  private static final long CALL_SECONDS_MAX = Timeouts.CALL.toSeconds();
 
   private final ManagedChannel channel;
 

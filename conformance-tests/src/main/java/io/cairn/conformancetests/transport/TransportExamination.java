@@ -23,7 +23,10 @@ public final class TransportExamination {
     this.fixture = fixture;
   }
 
-  /** Sets the time to wait for expected events. The default is 20 s. */
+  /**
+   * Sets the time to wait for expected events. The default is 20 s, or {@code
+   * -Dcairn.event.seconds}.
+   */
   public TransportExamination patience(Duration wanted) {
     timeout = wanted;
     return this;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cairn.conformancetests.internal.Timeouts;
 import io.cairn.conformancetests.report.RuleExplainer;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.environment.FreePorts;
@@ -39,7 +40,7 @@ abstract class TransportSuite {
   static final RuleExplainer EXPLAINER = new RuleExplainer(TransportRules.CATALOGUE);
 
   /** The time to wait for expected events. */
-  static final Duration TIMEOUT = Duration.ofSeconds(20);
+  static final Duration TIMEOUT = Timeouts.EVENT;
 
   static final TransportOptions SMALL =
       new TransportOptions(64 << 10, 0xffff_ffffL, 5_000, 7_200_000, 20_000);

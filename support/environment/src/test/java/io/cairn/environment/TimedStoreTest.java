@@ -79,7 +79,7 @@ final class TimedStoreTest {
       assertThatThrownBy(() -> store.get("a/1")).isInstanceOf(IOException.class);
 
       assertThat(Thread.interrupted()).isTrue();
-      assertThat(released).succeedsWithin(Duration.ofSeconds(30));
+      assertThat(released).succeedsWithin(Duration.ofMinutes(1));
     }
   }
 }

@@ -172,11 +172,15 @@ final class JetcdTest {
   void unrenewedLeaseExpires() throws Exception {
     BlockingQueue<WatchEvent> events = new LinkedBlockingQueue<>();
     long lease = await(client.getLeaseClient().grant(2)).getID();
+    PutOption leased = PutOption.builder().withLeaseId(lease).build();
+    long revision = await(kv.put(bytes("expiry/a"), bytes("1"), leased)).getHeader().getRevision();
+    // The watch is created in the background, so it could miss a put that follows it.
+    WatchOption fromPut = WatchOption.builder().withRevision(revision).build();
     Watch.Listener listener =
         Watch.listener((WatchResponse response) -> events.addAll(response.getEvents()));
 
-    try (Watch.Watcher watcher = client.getWatchClient().watch(bytes("expiry/a"), listener)) {
-      await(kv.put(bytes("expiry/a"), bytes("1"), PutOption.builder().withLeaseId(lease).build()));
+    try (Watch.Watcher watcher =
+        client.getWatchClient().watch(bytes("expiry/a"), fromPut, listener)) {
       List<WatchEvent> seen = take(events, 2);
 
       assertThat(watcher).isNotNull();

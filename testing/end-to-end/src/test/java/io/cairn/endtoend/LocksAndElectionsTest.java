@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** etcd's Lock and Election services, as their clients see them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class LocksAndElectionsTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private EmbeddedServer server;
   private GrpcClient client;

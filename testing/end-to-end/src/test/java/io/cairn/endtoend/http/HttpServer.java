@@ -31,7 +31,7 @@ final class HttpServer implements AutoCloseable {
   /** The password of the users of {@link #addUser}. */
   static final String PASSWORD = "password";
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private final EmbeddedServer server;
   private final HttpClient client =

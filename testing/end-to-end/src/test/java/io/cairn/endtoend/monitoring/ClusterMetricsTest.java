@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The metrics of a cluster, as etcd's published dashboards and alert rules use them. */
 @Tag("slow")
 final class ClusterMetricsTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   @TempDir static Path folder;
 

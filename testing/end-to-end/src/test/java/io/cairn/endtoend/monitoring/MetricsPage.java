@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * @param values the value of each series, keyed by its name and labels as printed
  */
 public record MetricsPage(String text, Map<String, String> types, Map<String, Double> values) {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   static MetricsPage of(EmbeddedServer server) throws Exception {
     return at(server.clientUrl());

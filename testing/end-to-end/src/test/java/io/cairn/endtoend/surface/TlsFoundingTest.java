@@ -144,7 +144,6 @@ final class TlsFoundingTest {
             "--backend=memory",
             "--unsafe-no-fsync",
             "--heartbeat-interval=20",
-            "--election-timeout=200",
             "--log-level=warn",
             "--log-outputs=" + log(),
             "--listen-peer-urls=" + url(port),
