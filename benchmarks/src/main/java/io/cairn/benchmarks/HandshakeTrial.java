@@ -49,11 +49,11 @@ final class HandshakeTrial implements Trial {
       server.start();
       Thread.sleep(REST_MILLIS);
       MemberProcess member = server.leader();
-      double before = ProcessUsage.cpuSeconds(member.pids());
+      double before = ProcessUsage.cpuSeconds(List.of(member.pid()));
       for (int i = 0; i < connections; i++) {
         connect(member.tlsEndpoint(), identity);
       }
-      return 1_000 * (ProcessUsage.cpuSeconds(member.pids()) - before);
+      return 1_000 * (ProcessUsage.cpuSeconds(List.of(member.pid())) - before);
     }
   }
 

@@ -2,6 +2,10 @@
 package io.cairn.benchmarks;
 
 import io.cairn.environment.FreePorts;
+import io.cairn.environment.harness.ChildProcess;
+import io.cairn.environment.harness.MemberCommand;
+import io.cairn.environment.harness.MemberCommand.Urls;
+import io.cairn.environment.harness.TcpRelay;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -11,7 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberProcess {
   private static final long STOP_SECONDS_MAX = 60;
-  private static final int LOG_LINES = 20;
   private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
 
   private final Contender contender;
@@ -31,8 +34,8 @@ final class MemberProcess {
   private final InetSocketAddress endpoint;
   private final int tlsPort;
   private final int peerPort;
-  private final @Nullable DelayingRelay relay;
-  private volatile @Nullable Process process; // The shutdown hook also reads this field.
+  private final @Nullable TcpRelay relay;
+  private volatile @Nullable ChildProcess child; // The shutdown hook also reads this field.
 
   /**
    * Prepares a member without starting it.
@@ -51,10 +54,11 @@ final class MemberProcess {
     this.endpoint = new InetSocketAddress(LOOPBACK, FreePorts.next());
     this.tlsPort = FreePorts.next();
     this.peerPort = FreePorts.next();
+    InetSocketAddress peer = new InetSocketAddress(LOOPBACK, peerPort);
     this.relay =
         roundTrip.isZero()
             ? null
-            : new DelayingRelay(new InetSocketAddress(LOOPBACK, peerPort), roundTrip.dividedBy(2));
+            : new TcpRelay(LOOPBACK, each -> each.forward(peer, roundTrip.dividedBy(2)));
   }
 
   InetSocketAddress endpoint() {
@@ -94,8 +98,7 @@ final class MemberProcess {
     ProcessBuilder builder = new ProcessBuilder(command(cluster, existing));
     builder.environment().keySet().removeIf(variable -> variable.startsWith("ETCD_"));
     builder.redirectErrorStream(true);
-    builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
-    process = disk == null ? builder.start() : disk.start(builder);
+    child = new ChildProcess(disk == null ? builder.start() : disk.start(builder), null);
   }
 
   /** Changes the sync delay. The member must have been prepared with a slow disk. */
@@ -104,37 +107,30 @@ final class MemberProcess {
   }
 
   /** Fails if the process has exited. */
-  void check() throws IOException {
-    Process started = process;
-    if (started != null && !started.isAlive()) {
-      throw failure("exited with status " + started.exitValue(), null);
+  void check() throws IOException, InterruptedException {
+    if (!child().process().isAlive()) {
+      throw failure("exited with status " + child().awaitExit(STOP_SECONDS_MAX), null);
     }
   }
 
   /** Asks the process to stop. */
   void terminate() {
-    Process running = process;
-    if (running != null) {
-      running.destroy();
-    }
+    running().ifPresent(ProcessHandle::destroy);
   }
 
   /** Waits until the process has exited. */
   void awaitEnd() throws IOException, InterruptedException {
-    Process running = process;
-    if (running != null && !running.waitFor(STOP_SECONDS_MAX, TimeUnit.SECONDS)) {
-      kill();
-      throw failure("did not stop within " + STOP_SECONDS_MAX + " s", null);
+    if (running().isPresent()) {
+      var _ = child().awaitExit(STOP_SECONDS_MAX);
     }
-    process = null;
   }
 
   void kill() {
-    Process running = process;
-    if (running != null) {
-      running.descendants().forEach(ProcessHandle::destroyForcibly);
-      running.destroyForcibly().onExit().join();
-    }
+    running()
+        .ifPresent(process -> {
+          process.descendants().forEach(ProcessHandle::destroyForcibly);
+          child().close();
+        });
   }
 
   /**
@@ -147,42 +143,42 @@ final class MemberProcess {
     }
   }
 
-  /** Returns the ID of the member's process, or an empty list if there is no process. */
-  List<Long> pids() {
-    Process running = process;
-    return running == null ? List.of() : List.of(running.pid());
+  /** Returns the ID of the member's latest process. */
+  long pid() {
+    return child().process().pid();
   }
 
   /** Returns an exception whose message includes the end of the member's log. */
-  IOException failure(@Nullable String what, @Nullable IOException cause) throws IOException {
-    List<String> lines = Files.exists(log()) ? Files.readAllLines(log()) : List.of();
-    List<String> tail = lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size());
+  IOException failure(@Nullable String what, @Nullable IOException cause) {
     return new IOException(
-        contender.name() + ": " + what + "\nend of its log:\n" + String.join("\n", tail), cause);
+        contender.name() + ": " + what + "\nend of its log:\n" + child().shortTail(), cause);
   }
 
   private List<String> command(String cluster, boolean existing) {
     String client = "http://127.0.0.1:" + endpoint.getPort();
     String tls =
         contender.arguments().contains("--cert-file") ? ",https://127.0.0.1:" + tlsPort : "";
-    List<String> command = new ArrayList<>();
-    command.add(contender.program().toString());
-    command.addAll(List.of("--name", name, "--data-dir", data().toString()));
-    command.addAll(
-        List.of("--listen-client-urls", client + tls, "--advertise-client-urls", client));
-    command.addAll(List.of("--listen-peer-urls", peerUrl(peerPort)));
-    command.addAll(List.of("--initial-advertise-peer-urls", peerUrl()));
-    command.addAll(List.of("--initial-cluster", cluster));
-    command.addAll(List.of("--initial-cluster-state", existing ? "existing" : "new"));
-    command.addAll(List.of("--quota-backend-bytes", "8589934592", "--log-level", "error"));
+    List<String> flags = new ArrayList<>();
+    flags.addAll(List.of("--initial-cluster-state", existing ? "existing" : "new"));
+    flags.addAll(List.of("--quota-backend-bytes", "8589934592", "--log-level", "error"));
     if (PostgresLog.of(contender).isPresent()) {
-      command.addAll(List.of("--postgres-schema", schema));
+      flags.addAll(List.of("--postgres-schema", schema));
     }
-    command.addAll(contender.arguments());
-    return command;
+    flags.addAll(contender.arguments());
+    Urls clients = new Urls(client + tls, client);
+    Urls peers = new Urls(peerUrl(peerPort), peerUrl());
+    return new MemberCommand(contender.program().toString(), name, data(), clients, peers)
+        .in(cluster, flags);
   }
 
-  private Path log() {
-    return directory.resolve("log");
+  private ChildProcess child() {
+    return Objects.requireNonNull(child, "the member was never started");
+  }
+
+  private Optional<ProcessHandle> running() {
+    return Optional.ofNullable(child)
+        .map(ChildProcess::process)
+        .filter(Process::isAlive)
+        .map(Process::toHandle);
   }
 }

@@ -11,7 +11,6 @@ import io.cairn.benchmarks.load.Workload.Operation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -229,14 +228,10 @@ final class ServerProcess implements AutoCloseable {
   }
 
   /** The size of the data directories, in megabytes. */
-  double diskMegabytes() throws IOException, InterruptedException {
+  double diskMegabytes() throws IOException {
     double megabytes = 0;
     for (MemberProcess member : members) {
-      Process du = new ProcessBuilder("du", "-s", "-k", member.data().toString()).start();
-      String output = new String(du.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      if (du.waitFor() != 0) {
-        throw member.failure("'du' cannot measure the data directory", null);
-      }
+      String output = Subprocess.run("", "du", "-s", "-k", member.data().toString());
       megabytes += Long.parseLong(output.split("\t", -1)[0]) / 1024.0;
     }
     return megabytes;
@@ -330,7 +325,7 @@ final class ServerProcess implements AutoCloseable {
   }
 
   List<Long> pids() {
-    return members.stream().flatMap(member -> member.pids().stream()).toList();
+    return members.stream().map(MemberProcess::pid).toList();
   }
 
   private static LoadResult checked(LoadResult result) throws IOException {

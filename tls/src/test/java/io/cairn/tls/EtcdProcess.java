@@ -4,11 +4,12 @@ package io.cairn.tls;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.cairn.environment.FreePorts;
-import java.io.BufferedReader;
+import io.cairn.environment.harness.ChildProcess;
+import io.cairn.environment.harness.MemberCommand;
+import io.cairn.environment.harness.MemberCommand.Urls;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.Writer;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -16,7 +17,6 @@ import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
@@ -29,49 +29,25 @@ final class EtcdProcess implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 30_000;
   private static final int ATTEMPTS_MAX = 50;
 
-  private final Process process;
+  private final ChildProcess process;
   private final int clientPort = FreePorts.next();
 
   /** Starts etcd with {@code options}, and waits for a log line with {@code ready}. */
   private EtcdProcess(
       Path program, Path directory, String scheme, String others, String ready, String... options)
-      throws IOException {
-    String clientUrl = scheme + "://127.0.0.1:" + clientPort;
-    String peerUrl = "http://127.0.0.1:" + FreePorts.next();
+      throws Exception {
+    Urls client = new Urls(scheme + "://127.0.0.1:" + clientPort);
+    Urls peer = Urls.of(FreePorts.next());
+    Path data = Files.createTempDirectory(directory, "etcd");
     List<String> command =
-        new ArrayList<>(
-            List.of(
-                program.toString(),
-                "--data-dir=" + Files.createTempDirectory(directory, "etcd"),
-                "--listen-client-urls=" + clientUrl,
-                "--advertise-client-urls=" + clientUrl,
-                "--listen-peer-urls=" + peerUrl,
-                "--initial-advertise-peer-urls=" + peerUrl,
-                "--initial-cluster=default=" + peerUrl + others));
-    command.addAll(List.of(options));
-    process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    BufferedReader log = process.inputReader();
-    String last = "";
-    while (!last.contains(ready)) {
-      String line = log.readLine();
-      if (line == null) {
-        throw new IOException("etcd has exited: " + last);
-      }
-      last = line;
-    }
-    Thread.startVirtualThread(() -> drain(log));
-  }
-
-  private static void drain(BufferedReader log) {
-    try {
-      log.transferTo(Writer.nullWriter());
-    } catch (IOException closed) {
-      // The process has been destroyed.
-    }
+        new MemberCommand(program.toString(), "default", data, client, peer)
+            .in("default=" + peer.advertised() + others, List.of(options));
+    process = ChildProcess.start(command, null, ready);
+    process.awaitReady();
   }
 
   /** Starts an etcd that requires client certificates issued by the CAs in {@code caFile}. */
-  static EtcdProcess listening(Path program, Path caFile, String allowedHost) throws IOException {
+  static EtcdProcess listening(Path program, Path caFile, String allowedHost) throws Exception {
     Path directory = caFile.resolveSibling(".");
     Path certificate = directory.resolve("etcd.crt");
     Path key = directory.resolve("etcd.key");
@@ -94,7 +70,7 @@ final class EtcdProcess implements AutoCloseable {
   /**
    * Starts an etcd that treats {@code peer} as another member, and therefore dials it repeatedly.
    */
-  static EtcdProcess dialing(Path program, Path caFile, ServerSocket peer) throws IOException {
+  static EtcdProcess dialing(Path program, Path caFile, ServerSocket peer) throws Exception {
     return new EtcdProcess(
         program,
         caFile.resolveSibling("."),
@@ -166,6 +142,6 @@ final class EtcdProcess implements AutoCloseable {
 
   @Override
   public void close() {
-    var _ = process.destroyForcibly().onExit().join();
+    process.close();
   }
 }

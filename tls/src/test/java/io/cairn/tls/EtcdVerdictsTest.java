@@ -14,7 +14,6 @@ import java.io.InputStream;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.CertificateException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -86,7 +85,7 @@ final class EtcdVerdictsTest {
   @TempDir Path directory;
 
   @Test
-  void chainsGetTheVerdictsOfEtcd() throws IOException {
+  void chainsGetTheVerdictsOfEtcd() throws Exception {
     if (!ETCD.isEmpty()) {
       recordChainVerdicts(Path.of(ETCD));
     }
@@ -114,7 +113,7 @@ final class EtcdVerdictsTest {
   }
 
   @Test
-  void hostNamesMatchAsInEtcd() throws IOException, CertificateException {
+  void hostNamesMatchAsInEtcd() throws Exception {
     if (!ETCD.isEmpty()) {
       recordHostVerdicts(Path.of(ETCD));
     }
@@ -127,7 +126,7 @@ final class EtcdVerdictsTest {
     assertSameRows(verdicts, table(HOSTS));
   }
 
-  private void recordChainVerdicts(Path program) throws IOException {
+  private void recordChainVerdicts(Path program) throws Exception {
     Map<String, TestChain> chains = ChainCases.generate();
     Path caFile = TestChain.writeTrusted(chains.values(), directory.resolve("ca.crt"));
 
@@ -146,7 +145,7 @@ final class EtcdVerdictsTest {
     assertSameRows(verdicts, table(CHAINS));
   }
 
-  private void recordHostVerdicts(Path program) throws IOException {
+  private void recordHostVerdicts(Path program) throws Exception {
     Map<String, TestChain> chains = new LinkedHashMap<>();
     for (String altName : ALT_NAMES) {
       TestChain chain = new TestChain();

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.client;
 
+import io.cairn.environment.harness.ChildProcess;
+import io.cairn.environment.harness.MemberCommand;
+import io.cairn.environment.harness.MemberCommand.Urls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,27 +17,20 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class EtcdApiIT extends RemoteSuite implements MemberContract {
   private final String url = freeUrl();
-  private Process etcd;
+  private ChildProcess etcd;
 
   @BeforeAll
   void start(@TempDir Path directory) throws IOException {
-    etcd =
-        new ProcessBuilder(
-                System.getProperty("etcd", "etcd"),
-                "--data-dir=" + directory,
-                "--bcrypt-cost=4",
-                "--listen-client-urls=" + url,
-                "--advertise-client-urls=" + url,
-                "--listen-peer-urls=http://127.0.0.1:0")
-            .redirectErrorStream(true)
-            .redirectOutput(Path.of("target", "etcd.log").toFile())
-            .start();
+    String program = System.getProperty("etcd", "etcd");
+    var member =
+        new MemberCommand(program, "default", directory, new Urls(url), new Urls(freeUrl()));
+    etcd = ChildProcess.start(member.alone("--bcrypt-cost=4"), Path.of("target", "etcd.log"));
     MemberContract.enableUsers(anonymous());
   }
 
   @AfterAll
-  void stop() throws InterruptedException {
-    etcd.destroyForcibly().waitFor();
+  void stop() {
+    etcd.close();
   }
 
   @Test

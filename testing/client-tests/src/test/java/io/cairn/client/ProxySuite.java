@@ -3,6 +3,7 @@ package io.cairn.client;
 
 import io.cairn.distribution.EmbeddedServer;
 import io.cairn.distribution.StartException;
+import io.cairn.environment.harness.ChildProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class ProxySuite extends RemoteSuite {
   private final String url = freeUrl();
   private EmbeddedServer member;
-  private Process proxy;
+  private ChildProcess proxy;
 
   /** Returns the command of a proxy that listens at {@code front}, in one process. */
   abstract List<String> command(Path directory, String front, String back) throws IOException;
@@ -28,20 +29,17 @@ abstract class ProxySuite extends RemoteSuite {
   void start(@TempDir Path directory) throws IOException, StartException {
     member = Members.start(directory.resolve("member"));
     proxy =
-        new ProcessBuilder(
-                command(
-                    directory, URI.create(url).getAuthority(), member.clientUrl().getAuthority()))
-            .redirectErrorStream(true)
-            .redirectOutput(Path.of("target", getClass().getSimpleName() + ".log").toFile())
-            .start();
+        ChildProcess.start(
+            command(directory, URI.create(url).getAuthority(), member.clientUrl().getAuthority()),
+            Path.of("target", getClass().getSimpleName() + ".log"));
     if (this instanceof MemberContract) {
       MemberContract.enableUsers(anonymous());
     }
   }
 
   @AfterAll
-  void stop() throws InterruptedException {
-    proxy.destroyForcibly().waitFor();
+  void stop() {
+    proxy.close();
     member.close();
   }
 

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.client;
 
+import io.cairn.environment.harness.TcpRelay;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.util.List;
@@ -13,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -21,13 +24,13 @@ import java.util.concurrent.atomic.AtomicLong;
  * on demand.
  */
 final class Relay implements AutoCloseable {
-  private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+  private final TcpRelay relay;
   private final List<Socket> clients = new CopyOnWriteArrayList<>();
   private final Set<Socket> deaf = ConcurrentHashMap.newKeySet();
   private final AtomicInteger refused = new AtomicInteger();
   private volatile boolean isRefusing;
   private volatile boolean isThrottled;
-  private volatile boolean isNextDeaf;
+  private final AtomicBoolean isNextDeaf = new AtomicBoolean();
   private volatile URI target;
   private volatile CompletableFuture<?> stall = CompletableFuture.completedFuture(true);
   private final Map<Socket, Long> lateMillis = new ConcurrentHashMap<>();
@@ -35,11 +38,11 @@ final class Relay implements AutoCloseable {
 
   Relay(URI target) throws IOException {
     this.target = target;
-    Thread.startVirtualThread(this::accept);
+    relay = new TcpRelay(InetAddress.getLoopbackAddress(), this::route);
   }
 
   String url() {
-    return "http://127.0.0.1:" + listener.getLocalPort();
+    return "http://127.0.0.1:" + relay.port();
   }
 
   /** The present connections stay open and deliver requests, but no responses. */
@@ -48,7 +51,7 @@ final class Relay implements AutoCloseable {
   }
 
   void loseResponsesOfNextConnection() {
-    isNextDeaf = true;
+    isNextDeaf.set(true);
   }
 
   /** Holds all bytes for a while, and then delivers them. */
@@ -106,59 +109,56 @@ final class Relay implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    listener.close();
+    relay.close();
     breakConnections();
   }
 
-  private void accept() {
-    try {
-      while (true) {
-        Socket client = listener.accept();
-        if (isRefusing) {
-          client.close();
-          refused.incrementAndGet();
-          continue;
-        }
-        if (isNextDeaf) {
-          isNextDeaf = false;
-          deaf.add(client);
-        }
-        clients.add(client);
-        Socket server = new Socket(target.getHost(), target.getPort());
-        Thread.startVirtualThread(() -> copy(client, server));
-        Thread.startVirtualThread(() -> copy(server, client));
-      }
-    } catch (IOException e) {
-      // The relay or the store was closed.
+  private void route(TcpRelay.Connection connection) throws IOException {
+    Socket client = connection.client();
+    clients.add(client);
+    if (isRefusing) {
+      client.close();
+      refused.incrementAndGet();
+      return;
+    }
+    if (isNextDeaf.getAndSet(false)) {
+      deaf.add(client);
+    }
+    connection.forward(
+        new InetSocketAddress(target.getHost(), target.getPort()),
+        (out, chunk) -> request(client, out, chunk),
+        (out, chunk) -> respond(client, out, chunk));
+  }
+
+  private void request(Socket client, OutputStream out, byte[] chunk) throws IOException {
+    pace(chunk);
+    Long delay = lateMillis.remove(client);
+    if (delay == null) {
+      out.write(chunk);
+      return;
+    }
+    deaf.add(client);
+    client.close();
+    after(delay).join();
+    out.write(chunk);
+    after(delay).join(); // The store would drop the request of a closed connection.
+  }
+
+  private void respond(Socket client, OutputStream out, byte[] chunk) throws IOException {
+    pace(chunk);
+    if (bytesUntilBreak.addAndGet(-chunk.length) < 0) {
+      bytesUntilBreak.set(Long.MAX_VALUE);
+      throw new IOException("the test breaks the connection");
+    }
+    if (!deaf.contains(client)) {
+      out.write(chunk);
     }
   }
 
-  private void copy(Socket from, Socket to) {
-    byte[] buffer = new byte[1 << 16];
-    try (from;
-        to) {
-      to.setTcpNoDelay(true);
-      for (int length; (length = from.getInputStream().read(buffer)) >= 0; ) {
-        stall.join();
-        if (isThrottled) {
-          after(length / 640).join();
-        }
-        Long delay = lateMillis.remove(from);
-        if (delay != null) {
-          deaf.add(from);
-          from.close();
-          after(delay).join();
-          to.getOutputStream().write(buffer, 0, length);
-          after(delay).join(); // The store would drop the request of a closed connection.
-        } else if (clients.contains(to) && bytesUntilBreak.addAndGet(-length) < 0) {
-          bytesUntilBreak.set(Long.MAX_VALUE);
-          return;
-        } else if (!deaf.contains(to)) {
-          to.getOutputStream().write(buffer, 0, length);
-        }
-      }
-    } catch (IOException e) {
-      // One side has disconnected, and now both are closed.
+  private void pace(byte[] chunk) {
+    stall.join();
+    if (isThrottled) {
+      after(chunk.length / 640).join();
     }
   }
 }

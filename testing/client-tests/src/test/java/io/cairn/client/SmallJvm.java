@@ -3,14 +3,13 @@ package io.cairn.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.environment.harness.ChildProcess;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
@@ -24,25 +23,18 @@ final class SmallJvm {
   /** Runs one of the programs in a new JVM. */
   static void run(String program, String url) throws IOException, InterruptedException {
     Path log = Path.of("target", "small-jvm-" + program + ".log");
-    Process jvm =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:ActiveProcessorCount=1",
-                "-Xmx96m",
-                "-cp",
-                System.getProperty("java.class.path"),
-                SmallJvm.class.getName(),
-                program,
-                url)
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start();
-    try {
-      assertThat(jvm.waitFor(3, TimeUnit.MINUTES) && jvm.exitValue() == 0)
-          .as(Files.readString(log))
-          .isTrue();
-    } finally {
-      jvm.destroyForcibly();
+    List<String> command =
+        List.of(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-XX:ActiveProcessorCount=1",
+            "-Xmx96m",
+            "-cp",
+            System.getProperty("java.class.path"),
+            SmallJvm.class.getName(),
+            program,
+            url);
+    try (ChildProcess jvm = ChildProcess.start(command, log)) {
+      assertThat(jvm.awaitExit(180)).as(jvm::tail).isZero();
     }
   }
 

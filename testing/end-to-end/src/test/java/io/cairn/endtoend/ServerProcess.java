@@ -2,17 +2,16 @@
 package io.cairn.endtoend;
 
 import io.cairn.environment.FreePorts;
+import io.cairn.environment.harness.ChildProcess;
+import io.cairn.environment.harness.MemberCommand;
+import io.cairn.environment.harness.MemberCommand.Urls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,14 +39,6 @@ public final class ServerProcess implements AutoCloseable {
   private static final long START_SECONDS_MAX = 60;
   private static final long STOP_SECONDS_MAX = 30;
 
-  /** All running processes, tracked so that they can be killed if the tests are aborted. */
-  private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
-
-  static {
-    Runtime.getRuntime()
-        .addShutdownHook(new Thread(() -> RUNNING.forEach(Process::destroyForcibly)));
-  }
-
   /**
    * The result of a process that has exited.
    *
@@ -59,8 +50,7 @@ public final class ServerProcess implements AutoCloseable {
   private final int port;
   private final @Nullable Path log;
   // Written by the thread that starts the server, read by all threads of a test.
-  private volatile @Nullable Process process;
-  private volatile @Nullable ServerOutput output;
+  private volatile @Nullable ChildProcess child;
 
   private ServerProcess(List<String> command, int port, @Nullable Path log) {
     this.command = List.copyOf(command);
@@ -106,7 +96,7 @@ public final class ServerProcess implements AutoCloseable {
     try {
       server.launch();
       server.awaitReady();
-    } catch (Exception e) {
+    } catch (Exception | AssertionError e) {
       server.close();
       throw e;
     }
@@ -134,43 +124,14 @@ public final class ServerProcess implements AutoCloseable {
   public static Ended run(
       @Nullable Path folder, Map<String, String> environment, List<String> command, long secondsMax)
       throws Exception {
-    Process process = spawn(folder, environment, command);
-    ServerOutput output = new ServerOutput(process, null);
-    try {
-      if (!process.waitFor(secondsMax, TimeUnit.SECONDS)) {
-        throw new AssertionError(command + " does not end:\n" + output.tail());
-      }
-      output.ended().get(STOP_SECONDS_MAX, TimeUnit.SECONDS);
-      return new Ended(process.exitValue(), output.lines());
-    } finally {
-      var _ = process.destroyForcibly();
+    try (ChildProcess child = new ChildProcess(spawn(folder, environment, command), null)) {
+      return awaitEnd(child, secondsMax);
     }
   }
 
-  static List<String> command(Kind kind, String name, Path dataDir, int port, String... more)
-      throws IOException {
-    String client = "http://127.0.0.1:" + port;
-    String peer = "http://127.0.0.1:" + FreePorts.next();
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                kind.program,
-                "--name",
-                name,
-                "--data-dir",
-                dataDir.toString(),
-                "--listen-client-urls",
-                client,
-                "--advertise-client-urls",
-                client,
-                "--listen-peer-urls",
-                peer,
-                "--initial-advertise-peer-urls",
-                peer,
-                "--initial-cluster",
-                name + "=" + peer));
-    command.addAll(List.of(more));
-    return command;
+  static List<String> command(Kind kind, String name, Path dataDir, int port, String... more) {
+    return new MemberCommand(kind.program, name, dataDir, Urls.of(port), Urls.of(FreePorts.next()))
+        .alone(more);
   }
 
   /** The launcher of the packaged server. */
@@ -192,29 +153,32 @@ public final class ServerProcess implements AutoCloseable {
     if (isRunning()) {
       throw new IllegalStateException("the server still runs");
     }
-    Process started = spawn(null, Map.of(), command);
-    process = started;
-    output = new ServerOutput(started, log);
+    child =
+        new ChildProcess(
+            spawn(null, Map.of(), command),
+            log,
+            "ready to serve client requests",
+            "serving insecure client requests");
   }
 
   /** Waits until the server serves clients. */
   public void awaitReady() throws Exception {
     try {
-      output().ready().get(START_SECONDS_MAX, TimeUnit.SECONDS);
-    } catch (ExecutionException | TimeoutException e) {
-      throw new AssertionError(command + " does not serve clients:\n" + output().tail(), e);
+      child().awaitReady();
+    } catch (IOException e) {
+      throw new AssertionError(command + ": " + e.getMessage(), e);
     }
   }
 
   /** Whether the process exists, paused or not. */
   public boolean isRunning() {
-    Process last = process;
-    return last != null && last.isAlive();
+    ChildProcess last = child;
+    return last != null && last.process().isAlive();
   }
 
   /** Returns the process ID. */
   public long pid() {
-    return process().pid();
+    return child().process().pid();
   }
 
   /**
@@ -233,7 +197,7 @@ public final class ServerProcess implements AutoCloseable {
 
   /** Kills the process abruptly, to approximate a power cut. */
   public void kill() {
-    var _ = process().destroyForcibly().onExit().join();
+    child().close();
   }
 
   /** Sends a signal such as {@code STOP}. */
@@ -252,11 +216,16 @@ public final class ServerProcess implements AutoCloseable {
 
   /** Waits until the process exits by itself. */
   public Ended awaitEnd(long secondsMax) throws Exception {
-    if (!process().waitFor(secondsMax, TimeUnit.SECONDS)) {
-      throw new AssertionError("the server did not stop; its log ends with\n" + output().tail());
+    return awaitEnd(child(), secondsMax);
+  }
+
+  /** A hang is an error, so that {@link Eventually} does not try again. */
+  private static Ended awaitEnd(ChildProcess child, long secondsMax) throws InterruptedException {
+    try {
+      return new Ended(child.awaitExit(secondsMax), child.lines());
+    } catch (IOException e) {
+      throw new AssertionError(e);
     }
-    output().ended().get(STOP_SECONDS_MAX, TimeUnit.SECONDS);
-    return new Ended(process().exitValue(), output().lines());
   }
 
   /**
@@ -269,12 +238,12 @@ public final class ServerProcess implements AutoCloseable {
 
   /** The last lines that the server has logged. */
   public String log() {
-    return output().tail();
+    return child().tail();
   }
 
   /** Returns the last log lines as a list. The list is up to date once the server has stopped. */
   public List<String> logLines() {
-    return output().lines();
+    return child().lines();
   }
 
   @Override
@@ -284,20 +253,8 @@ public final class ServerProcess implements AutoCloseable {
     }
   }
 
-  private Process process() {
-    Process last = process;
-    if (last == null) {
-      throw new IllegalStateException("the server was never started");
-    }
-    return last;
-  }
-
-  private ServerOutput output() {
-    ServerOutput last = output;
-    if (last == null) {
-      throw new IllegalStateException("the server was never started");
-    }
-    return last;
+  private ChildProcess child() {
+    return Objects.requireNonNull(child, "the server was never started");
   }
 
   /** Starts a process without the developer's environment variables, such as {@code ETCD_NAME}. */
@@ -323,9 +280,6 @@ public final class ServerProcess implements AutoCloseable {
     if (folder != null) {
       builder.directory(folder.toFile());
     }
-    Process process = builder.start();
-    RUNNING.add(process);
-    var _ = process.onExit().thenAccept(RUNNING::remove);
-    return process;
+    return builder.start();
   }
 }

@@ -7,15 +7,16 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.cairn.endtoend.Concurrent;
 import io.cairn.endtoend.ServerProcess;
+import io.cairn.environment.harness.TcpRelay;
 import io.cairn.tls.CertificateAuthority;
 import io.cairn.tls.ClientContexts;
 import io.cairn.tls.TlsOptions;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,8 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,7 +45,6 @@ final class S3EnvironmentIT {
   private static final String LOGIN =
       Base64.getEncoder().encodeToString("ann:p@ss".getBytes(StandardCharsets.UTF_8));
 
-  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final List<String> headers = new CopyOnWriteArrayList<>();
   @TempDir Path folder;
 
@@ -55,15 +53,8 @@ final class S3EnvironmentIT {
     Files.writeString(folder.resolve("hosts"), "127.0.0.1 localhost\n");
     Files.writeString(folder.resolve("token"), "token");
     HttpsServer server = startServer();
-    try (ServerSocket proxy = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
-      var _ =
-          threads.submit(() -> {
-            while (true) {
-              Socket client = proxy.accept();
-              var _ = threads.submit(() -> tunnel(client, server.getAddress()));
-            }
-          });
-
+    try (TcpRelay proxy =
+        new TcpRelay(InetAddress.getLoopbackAddress(), each -> tunnel(each, server.getAddress()))) {
       ServerProcess.Ended ended =
           ServerProcess.run(
               folder,
@@ -73,7 +64,7 @@ final class S3EnvironmentIT {
                   "AWS_ENDPOINT_URL_STS", "https://sts.test",
                   "AWS_ROLE_ARN", "arn:aws:iam::1:role/r",
                   "AWS_WEB_IDENTITY_TOKEN_FILE", "token",
-                  "HTTPS_PROXY", "http://ann:p%40ss@127.0.0.1:" + proxy.getLocalPort(),
+                  "HTTPS_PROXY", "http://ann:p%40ss@127.0.0.1:" + proxy.port(),
                   "http_proxy", "http://unused.test"),
               List.of(
                   ServerProcess.launcher() + "utl",
@@ -90,7 +81,6 @@ final class S3EnvironmentIT {
           .doesNotContain(LOGIN);
     } finally {
       server.stop(0);
-      threads.shutdownNow();
     }
   }
 
@@ -119,27 +109,22 @@ final class S3EnvironmentIT {
     return server;
   }
 
-  private long tunnel(Socket client, InetSocketAddress target) throws IOException {
-    try (client) {
-      var in =
-          new BufferedReader(
-              new InputStreamReader(client.getInputStream(), StandardCharsets.UTF_8));
-      boolean isLoggedIn =
-          in.lines().takeWhile(line -> !line.isEmpty()).toList().toString().contains(LOGIN);
-      String status =
-          isLoggedIn
-              ? "200 OK"
-              : "407 Log in\r\nProxy-Authenticate: Basic realm=\"p\"\r\nConnection: close";
-      client
-          .getOutputStream()
-          .write(("HTTP/1.1 " + status + "\r\n\r\n").getBytes(StandardCharsets.UTF_8));
-      if (!isLoggedIn) {
-        return 0;
-      }
-      try (Socket server = new Socket(target.getAddress(), target.getPort())) {
-        var _ = threads.submit(() -> server.getInputStream().transferTo(client.getOutputStream()));
-        return client.getInputStream().transferTo(server.getOutputStream());
-      }
+  private static void tunnel(TcpRelay.Connection connection, InetSocketAddress target)
+      throws IOException {
+    Socket client = connection.client();
+    var in =
+        new BufferedReader(new InputStreamReader(client.getInputStream(), StandardCharsets.UTF_8));
+    boolean isLoggedIn =
+        in.lines().takeWhile(line -> !line.isEmpty()).toList().toString().contains(LOGIN);
+    String status =
+        isLoggedIn
+            ? "200 OK"
+            : "407 Log in\r\nProxy-Authenticate: Basic realm=\"p\"\r\nConnection: close";
+    client
+        .getOutputStream()
+        .write(("HTTP/1.1 " + status + "\r\n\r\n").getBytes(StandardCharsets.UTF_8));
+    if (isLoggedIn) {
+      connection.forward(target, OutputStream::write, OutputStream::write);
     }
   }
 }

@@ -6,6 +6,8 @@ import io.cairn.apiprotos.etcdserverpb.StatusResponse;
 import io.cairn.endtoend.GrpcClient;
 import io.cairn.endtoend.ServerProcess;
 import io.cairn.environment.FreePorts;
+import io.cairn.environment.harness.MemberCommand;
+import io.cairn.environment.harness.MemberCommand.Urls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -236,16 +238,10 @@ final class ClusterMember implements AutoCloseable {
   }
 
   private List<String> command() {
-    List<String> command = new ArrayList<>();
-    command.add(program);
-    command.addAll(List.of("--name", name, "--data-dir", dataDir.toString()));
-    command.addAll(List.of("--listen-client-urls", endpoint()));
-    command.addAll(List.of("--advertise-client-urls", endpoint()));
-    command.addAll(List.of("--listen-peer-urls", listenPeerUrl));
-    command.addAll(List.of("--initial-advertise-peer-urls", peerUrl));
-    command.addAll(List.of("--initial-cluster", initialCluster));
-    command.addAll(List.of("--initial-cluster-state", existing ? "existing" : "new"));
-    command.addAll(flags);
-    return command;
+    List<String> all = new ArrayList<>(flags);
+    all.addAll(0, List.of("--initial-cluster-state", existing ? "existing" : "new"));
+    Urls peer = new Urls(listenPeerUrl, peerUrl);
+    return new MemberCommand(program, name, dataDir, new Urls(endpoint()), peer)
+        .in(initialCluster, all);
   }
 }

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.endtoend.cluster;
 
+import io.cairn.environment.harness.TcpRelay;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.concurrent.TimeUnit;
 
 /** A one-way link, which carries all bytes that one member sends to another. */
-final class Link {
+final class Link implements TcpRelay.Carrier {
   /** How the link treats traffic. */
   sealed interface Rule {
     /** Traffic passes normally. */
@@ -32,8 +34,14 @@ final class Link {
     notifyAll();
   }
 
+  @Override
+  public void carry(OutputStream out, byte[] chunk) throws IOException, InterruptedException {
+    pass(System.nanoTime());
+    out.write(chunk);
+  }
+
   /** Waits until data sent at {@code sentNanos} may arrive. */
-  synchronized void pass(long sentNanos) throws IOException, InterruptedException {
+  private synchronized void pass(long sentNanos) throws IOException, InterruptedException {
     while (true) {
       switch (rule) {
         case Rule.Open _ -> {

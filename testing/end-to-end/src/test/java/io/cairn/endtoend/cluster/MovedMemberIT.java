@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.ServerProcess;
 import io.cairn.environment.FreePorts;
+import io.cairn.environment.harness.MemberCommand;
+import io.cairn.environment.harness.MemberCommand.Urls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -123,21 +125,14 @@ final class MovedMemberIT {
 
   private ServerProcess member(String name, String address, String... more) throws Exception {
     int port = FreePorts.next(InetAddress.getByName(address));
-    String client = "http://" + address + ":" + port;
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                "/usr/bin/env",
-                "CAIRN_JAVA_OPTIONS=-Djdk.net.hosts.file=" + scratch.resolve("hosts"),
-                ServerProcess.launcher().toString(),
-                "--name=" + name,
-                "--data-dir=" + scratch.resolve(name),
-                "--listen-client-urls=" + client,
-                "--advertise-client-urls=" + client,
-                "--listen-peer-urls=http://" + address + ":12380",
-                "--initial-advertise-peer-urls=http://" + name + ".test:12380",
-                "--initial-cluster=a=http://a.test:12380,b=http://b.test:12380"));
-    command.addAll(List.of(more));
+    Urls client = new Urls("http://" + address + ":" + port);
+    Urls peer = new Urls("http://" + address + ":12380", "http://" + name + ".test:12380");
+    String hosts = "CAIRN_JAVA_OPTIONS=-Djdk.net.hosts.file=" + scratch.resolve("hosts");
+    String program = ServerProcess.launcher().toString();
+    List<String> command = new ArrayList<>(List.of("/usr/bin/env", hosts));
+    command.addAll(
+        new MemberCommand(program, name, scratch.resolve(name), client, peer)
+            .in("a=http://a.test:12380,b=http://b.test:12380", List.of(more)));
     return ServerProcess.prepare(command, port, scratch.resolve(name + ".log"));
   }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.benchmarks;
+package io.cairn.environment.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-final class DelayingRelayTest {
+final class TcpRelayTest {
   private static final Duration ONE_WAY = Duration.ofMillis(30);
 
   @Test
@@ -21,8 +21,12 @@ final class DelayingRelayTest {
     byte[] sent = new byte[200_000];
     new SplittableRandom(1).nextBytes(sent);
     try (ServerSocket listener = new ServerSocket(0, 1, loopback);
-        DelayingRelay relay =
-            new DelayingRelay((InetSocketAddress) listener.getLocalSocketAddress(), ONE_WAY);
+        TcpRelay relay =
+            new TcpRelay(
+                loopback,
+                each ->
+                    each.forward(
+                        new InetSocketAddress(loopback, listener.getLocalPort()), ONE_WAY));
         Socket client = new Socket(loopback, relay.port())) {
       long begun = System.nanoTime();
 

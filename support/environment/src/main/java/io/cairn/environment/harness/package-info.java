@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Starts members as processes and relays their connections, for Cairn's own tests and benchmarks.
+ *
+ * <p>No server uses this package, and it is not part of the published API. Start reading at {@link
+ * io.cairn.environment.harness.ChildProcess}.
+ */
+@NullMarked
+package io.cairn.environment.harness;
+
+import org.jspecify.annotations.NullMarked;
