@@ -118,7 +118,7 @@ public final class ConsensusProposer implements Proposer {
             payload.length() > LARGE_BYTES ? decoded(payload) : command,
             identity,
             room,
-            caller.call(),
+            caller,
             memberStatus,
             payload,
             timeoutClassifier,

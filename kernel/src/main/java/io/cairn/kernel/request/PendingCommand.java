@@ -8,6 +8,7 @@ import io.cairn.spi.auth.Identity;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.Reason;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,7 @@ public final class PendingCommand<R> extends PendingResult<R> {
   private final Identity identity;
   private final AnswerRoom room;
   private final Caller.Call call;
+  private final boolean requiresLeader;
   private final MemberStatus memberStatus;
   private final RequestMetrics metrics;
   private final long begunNanos;
@@ -30,7 +32,7 @@ public final class PendingCommand<R> extends PendingResult<R> {
       Command<R> command,
       Identity identity,
       AnswerRoom room,
-      Caller.Call call,
+      Caller caller,
       MemberStatus memberStatus,
       Bytes payload,
       @Nullable TimeoutClassifier timeoutClassifier,
@@ -39,7 +41,8 @@ public final class PendingCommand<R> extends PendingResult<R> {
     this.command = command;
     this.identity = identity;
     this.room = room;
-    this.call = call;
+    this.call = caller.call();
+    this.requiresLeader = caller.requireLeader();
     this.followsCall = call.ended();
     this.memberStatus = memberStatus;
     this.metrics = metrics;
@@ -69,6 +72,14 @@ public final class PendingCommand<R> extends PendingResult<R> {
   @Override
   void applied() {
     ended(true);
+  }
+
+  /** Cairn's client requires a leader, and repeats a write only after that error. */
+  @Override
+  Reason reasonWithoutLeader() {
+    return requiresLeader && !call.triesOtherMembers()
+        ? new Reason.NoLeader()
+        : super.reasonWithoutLeader();
   }
 
   @Override

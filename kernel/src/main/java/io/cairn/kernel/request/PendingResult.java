@@ -77,21 +77,26 @@ public class PendingResult<R> extends CompletableFuture<R> implements Proposal {
   /** Called when the proposal has failed and, as far as this member knows, was not applied. */
   void failed() {}
 
+  /** The error for a proposal that has reached no leader, and so had no effect. */
+  Reason reasonWithoutLeader() {
+    return new Reason.DeadlineExceeded();
+  }
+
   @Override
   public final void dropped(DropReason reason) {
     failed();
-    completeExceptionally(new StoreException(reasonOf(reason, timeoutClassifier)));
+    completeExceptionally(new StoreException(reasonOf(reason)));
   }
 
   /** Converts the cause of a dropped proposal to the error that the caller receives. */
-  private static Reason reasonOf(DropReason reason, @Nullable TimeoutClassifier timeoutClassifier) {
+  private Reason reasonOf(DropReason reason) {
     return switch (reason) {
       case OVERLOADED -> new Reason.TooManyRequests();
       case CHANGE_REFUSED, DROPPED -> new Reason.ProposalDropped();
       // The proposal certainly had no effect. It is still reported as a timeout, because etcd has
       // no better error code for a lost leader.
       case REPLACED -> new Reason.TimedOut(Reason.TimedOut.Cause.LEADER_FAILURE);
-      case NO_LEADER -> new Reason.DeadlineExceeded();
+      case NO_LEADER -> reasonWithoutLeader();
       case STOPPED -> new Reason.Stopped();
       case TIMED_OUT ->
           new Reason.TimedOut(

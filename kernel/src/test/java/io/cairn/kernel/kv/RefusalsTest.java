@@ -319,6 +319,14 @@ final class RefusalsTest {
             });
   }
 
+  @Test
+  void callerThatRequiresALeaderLearnsThatItsWriteReachedNone() {
+    world.consensus().drop(DropReason.NO_LEADER);
+    Caller strict = new Caller(null, null, true, false, Caller.Call.ENDLESS);
+
+    assertThat(world.refused(kv.put(strict, PUT))).isEqualTo(new Reason.NoLeader());
+  }
+
   private static Row row(
       String what, Function<KvService, CompletionStage<?>> request, Reason reason) {
     return new Row(what, request, reason);

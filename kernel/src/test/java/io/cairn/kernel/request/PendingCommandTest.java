@@ -50,7 +50,7 @@ final class PendingCommandTest {
         Command.LeaseRevoke.asked(7),
         Identity.ANONYMOUS,
         AnswerRoom.UNBOUNDED,
-        Caller.Call.ENDLESS,
+        Caller.LOCAL,
         new MemberStatus(KernelOptions.defaults(1, 1), false),
         Bytes.EMPTY,
         null,
