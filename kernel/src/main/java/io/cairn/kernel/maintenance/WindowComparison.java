@@ -15,6 +15,7 @@ import io.cairn.spi.environment.Scale;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.store.Member;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Compares the stored history of all members, one window of revisions at a time (decision 064).
  *
  * <p>A pass goes from the oldest record to the revision at which it began. The next pass follows
- * after a compaction, or after an hour. During a long pass, each step also compares the records
+ * after a compaction, a join or an hour. During a long pass, each step also compares the records
  * that are new since the previous step, so that a wrong write is found soon. A window that differs
  * is compared until it is equal.
  *
@@ -54,6 +55,7 @@ public final class WindowComparison implements MetricSource {
   private @Nullable Pass pass;
   private long nextPassNanos;
   private long passCompactRevision;
+  private List<Long> knownMembers = List.of();
   private Set<Long> reportedMissing = new TreeSet<>();
 
   // When a pass last found all members equal, or 0. The lane writes it, and metrics read it.
@@ -100,7 +102,11 @@ public final class WindowComparison implements MetricSource {
 
   /** Compares at most two windows, if this member leads. */
   void step() {
-    if (isComparing || !hasPeers() || !context.memberStatus().leadership().self()) {
+    if (isComparing) {
+      return;
+    }
+    restartIfJoined();
+    if (!hasPeers() || !context.memberStatus().leadership().self()) {
       return;
     }
     State state = context.statePublisher().state();
@@ -126,9 +132,21 @@ public final class WindowComparison implements MetricSource {
             .whenCompleteAsync(
                 (_, _) -> {
                   isComparing = false;
+                  restartIfJoined();
                   announce();
                 },
                 context.background()::execute);
+  }
+
+  /** Earlier comparisons say nothing about a new member's data. */
+  private void restartIfJoined() {
+    List<Long> current = members.membership().members().stream().map(Member::id).toList();
+    if (!knownMembers.isEmpty() && !knownMembers.containsAll(current)) {
+      pass = null;
+      equalMillis = 0;
+      nextPassNanos = context.time().nanos();
+    }
+    knownMembers = current;
   }
 
   private void adopt(PeerRequest.Compared progress) {

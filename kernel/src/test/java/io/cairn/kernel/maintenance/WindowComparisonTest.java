@@ -134,6 +134,18 @@ final class WindowComparisonTest {
     assertThat(equalSeconds(second)).isPositive();
   }
 
+  @Test
+  void newMemberCountsAsEqualOnlyAfterAPassWithIt() {
+    pass(PASS_MINUTES);
+    TestMember fourth = cluster.start(cluster.add(), new CrashingEngine(), new MemoryEngines());
+
+    pass(PASS_MINUTES - 1);
+    assertThat(List.of(leader, second, fourth)).allMatch(member -> equalSeconds(member) == 0);
+
+    pass(1);
+    assertThat(List.of(leader, second, fourth)).allMatch(member -> equalSeconds(member) > 0);
+  }
+
   private void pass(int minutes) {
     var _ =
         WINDOWS_OF_4_KIB.call(() -> {

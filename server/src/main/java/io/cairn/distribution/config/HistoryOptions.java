@@ -23,7 +23,9 @@ public final class HistoryOptions {
           "History to keep, as hours, a duration or revisions; 0 keeps all.");
   private static final Flag<Long> HASH_CHECK =
       SECTION.nanos(
-          "compact-hash-check-time", "1m", "Time between comparisons of the compaction hash.");
+          "compact-hash-check-time",
+          "1m",
+          "Time between two steps in comparing the members' data.");
   private static final Flag<Long> FULL_CHECK =
       SECTION.nanos("corrupt-check-time", "0s", "Time between comparisons of all data; 0: off.");
 
