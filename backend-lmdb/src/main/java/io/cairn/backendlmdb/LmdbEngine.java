@@ -2,6 +2,7 @@
 package io.cairn.backendlmdb;
 
 import io.cairn.spi.environment.InvariantViolation;
+import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.EngineLifecycle;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageEngine;
@@ -9,6 +10,7 @@ import io.cairn.spi.storage.StorageOptions;
 import io.cairn.spi.storage.StorageSize;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.storage.Table;
+import io.cairn.spi.store.Bytes;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,6 +27,9 @@ import org.lmdbjava.Txn;
 final class LmdbEngine implements StorageEngine {
   private final LmdbEnvironment environment;
   private final EngineLifecycle lifecycle;
+
+  // Any thread may set this flag. The reclaiming thread reads it between steps.
+  private volatile boolean stopsReclaiming;
 
   private LmdbEngine(LmdbEnvironment environment) {
     this.environment = environment;
@@ -74,10 +79,40 @@ final class LmdbEngine implements StorageEngine {
     }
   }
 
-  /** Does nothing: the file keeps its size, and later commits reuse its free pages. */
+  /** Packs sparse pages. The file keeps its size, and later commits reuse its free pages. */
   @Override
   public void reclaim() {
-    lifecycle.requireUsable();
+    lifecycle.pin();
+    try {
+      environment.databases().keySet().forEach(this::pack);
+    } catch (LmdbNativeException e) {
+      throw LmdbFailures.of(e, "reclaim space", directory());
+    } finally {
+      lifecycle.unpin();
+    }
+  }
+
+  private void pack(Table table) {
+    Bytes last;
+    try (StorageView view = view();
+        Cursor cursor = view.scanReverse(table, Bytes.EMPTY, Bytes.EMPTY)) {
+      last = cursor.next() ? cursor.key() : Bytes.EMPTY;
+    }
+    LmdbPacker packer = new LmdbPacker(this, table);
+    // Newer rows are left out, because commits could add them faster than they are packed.
+    for (Bytes from = Bytes.EMPTY; from != null && from.compareTo(last) < 0 && !stopsReclaiming; ) {
+      lifecycle.lock();
+      try {
+        from = packer.step(from);
+      } finally {
+        lifecycle.unlock();
+      }
+    }
+  }
+
+  @Override
+  public void stopReclaiming() {
+    stopsReclaiming = true;
   }
 
   @Override

@@ -185,7 +185,7 @@ final class LmdbEnvironment implements AutoCloseable {
    * page is allocated and freed within one commit, because LMDB never writes such a page.
    */
   private void checkLength(Path data) throws IOException {
-    int pageBytes = env.stat().pageSize;
+    int pageBytes = pageBytes();
     long needed = allocatedPages() * pageBytes;
     long there = Files.size(data);
     if (there >= needed) {
@@ -240,7 +240,11 @@ final class LmdbEnvironment implements AutoCloseable {
     }
   }
 
-  private static long pages(Stat database) {
+  int pageBytes() {
+    return env.stat().pageSize;
+  }
+
+  static long pages(Stat database) {
     return database.branchPages + database.leafPages + database.overflowPages;
   }
 

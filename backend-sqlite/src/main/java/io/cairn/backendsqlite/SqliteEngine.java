@@ -2,6 +2,7 @@
 package io.cairn.backendsqlite;
 
 import io.cairn.spi.environment.InvariantViolation;
+import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.EngineLifecycle;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageEngine;
@@ -9,6 +10,7 @@ import io.cairn.spi.storage.StorageOptions;
 import io.cairn.spi.storage.StorageSize;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.storage.Table;
+import io.cairn.spi.store.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -95,22 +97,34 @@ final class SqliteEngine implements StorageEngine {
   @Override
   public void commit(List<Mutation> mutations) {
     try {
-      lifecycle.write("commit", () -> apply(mutations));
+      lifecycle.write(
+          "commit",
+          () ->
+              transact(() -> {
+                writer.apply(mutations);
+                return true;
+              }));
     } catch (SQLException e) {
       throw SqliteFailures.of("commit", directory(), e);
     }
   }
 
-  private void apply(List<Mutation> mutations) throws SQLException {
+  private interface Transaction {
+    /** Returns whether to commit. */
+    boolean run() throws SQLException;
+  }
+
+  private void transact(Transaction transaction) throws SQLException {
     boolean written = false;
     try {
       checkpoints.requireWorking();
       unsynced = true;
       writing.run("BEGIN IMMEDIATE");
-      writer.apply(mutations);
-      writing.run("COMMIT");
-      checkpoints.committed(writing);
-      written = true;
+      if (transaction.run()) {
+        writing.run("COMMIT");
+        checkpoints.committed(writing);
+        written = true;
+      }
     } finally {
       if (!written) {
         rollBack();
@@ -155,17 +169,13 @@ final class SqliteEngine implements StorageEngine {
     lifecycle.pin();
     try {
       Session session = readers.begin();
-      long[] pages;
+      long inUse;
       try {
-        pages =
-            session.numbers(
-                "SELECT page_count, freelist_count FROM pragma_page_count, pragma_freelist_count",
-                2);
+        inUse = SqliteFile.usedBytes(session);
       } finally {
         readers.end(session);
       }
       long allocated = file.bytes();
-      long inUse = (pages[0] - pages[1]) * SqliteFile.PAGE_BYTES;
       return new StorageSize(allocated, Math.min(allocated, inUse));
     } catch (SQLException e) {
       throw SqliteFailures.of("determine the size", directory(), e);
@@ -177,13 +187,16 @@ final class SqliteEngine implements StorageEngine {
   }
 
   /**
-   * Shrinks the file a few pages at a time: moves the last pages into free space, and truncates the
-   * file. Finally, this method empties SQLite's write-ahead log.
+   * Packs sparse pages. Then shrinks the file a few pages at a time: moves the last pages into free
+   * space, and truncates the file. Finally, this method empties SQLite's write-ahead log.
    */
   @Override
   public void reclaim() {
     lifecycle.pin();
     try {
+      for (Table table : tables) {
+        pack(table);
+      }
       long free = freePages();
 
       // Reclaim only as many pages as were free at the start. Otherwise concurrent commits could
@@ -209,6 +222,22 @@ final class SqliteEngine implements StorageEngine {
   @Override
   public void stopReclaiming() {
     stopsReclaiming = true;
+  }
+
+  private void pack(Table table) throws SQLException {
+    SqlitePacker packer;
+    try (StorageView view = view();
+        Cursor cursor = view.scanReverse(table, Bytes.EMPTY, Bytes.EMPTY)) {
+      packer = new SqlitePacker(writing, writer, table, cursor.next() ? cursor.key() : Bytes.EMPTY);
+    }
+    while (!packer.isDone() && !stopsReclaiming) {
+      lifecycle.lock();
+      try {
+        transact(packer::step);
+      } finally {
+        lifecycle.unlock();
+      }
+    }
   }
 
   private long freePages() throws SQLException {

@@ -18,9 +18,8 @@ import org.sqlite.JDBC;
 /**
  * The data file of an engine. This class defines its format and opens it.
  *
- * <p>The file uses 8 KiB pages. A 300-byte record then costs 1.7 microseconds of CPU time, compared
- * with 2.4 for 4 KiB pages. Support for releasing free pages ({@code auto_vacuum=INCREMENTAL}) has
- * no measurable cost.
+ * <p>The file uses 8 KiB pages. They cost less CPU time per record than the default of 4 KiB.
+ * Support for releasing free pages ({@code auto_vacuum=INCREMENTAL}) has no measurable cost.
  */
 final class SqliteFile implements AutoCloseable {
   static final String DATA = "data.sqlite";
@@ -128,10 +127,12 @@ final class SqliteFile implements AutoCloseable {
     }
     session.run("BEGIN IMMEDIATE");
     for (Table table : tables) {
+      // Without a row id, each record above 2 kB would take an overflow page of its own.
       session.run(
           "CREATE TABLE IF NOT EXISTS "
               + quoted(table)
-              + " (k BLOB NOT NULL PRIMARY KEY, v BLOB NOT NULL) WITHOUT ROWID");
+              + " (k BLOB NOT NULL PRIMARY KEY, v BLOB NOT NULL)"
+              + (table.keys() == Table.KeyOrder.ASCENDING ? "" : " WITHOUT ROWID"));
     }
     session.run("COMMIT");
   }
@@ -171,6 +172,15 @@ final class SqliteFile implements AutoCloseable {
 
   private static String cachePragma(long bytes) {
     return "PRAGMA cache_size=-" + (bytes >> 10); // A negative cache size is in KiB.
+  }
+
+  /** The size of the pages that are not free. */
+  static long usedBytes(Session session) throws SQLException {
+    return session
+            .numbers(
+                "SELECT page_count - freelist_count FROM pragma_page_count, pragma_freelist_count",
+                1)[0]
+        * PAGE_BYTES;
   }
 
   /** The size of the file and its log. */
