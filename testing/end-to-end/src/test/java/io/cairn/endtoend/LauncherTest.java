@@ -165,6 +165,7 @@ final class LauncherTest {
     "'memory-budget: 600M', UTF-8, --memory-budget=1G, 512",
     "'memory-budget: 600M', UTF-8, '', 300",
     "'memory-budget: 0', UTF-8, '', 64",
+    "'memory-budget: 100T', UTF-8, '', 64",
     "'memory-budget: [', UTF-8, '', 64"
   })
   void heapFollowsTheConfigurationFile(
