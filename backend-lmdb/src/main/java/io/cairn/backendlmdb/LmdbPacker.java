@@ -22,9 +22,6 @@ final class LmdbPacker {
   /** A longer value is left in place, so that a step's memory is bounded. */
   private static final int VALUE_BYTES_MAX = 2 << 20;
 
-  /** A step is committed only if it frees a byte for this many that it writes. */
-  private static final int COST_MAX = 16;
-
   private final LmdbEngine engine;
   private final Table table;
 
@@ -52,18 +49,17 @@ final class LmdbPacker {
         }
         next = found ? copy(cursor.key()) : null;
       }
-      long before = usedBytes(txn);
+      long before = usedPages(txn);
       new DenseRewrite(engine, txn, table, rows).run(next == null);
-      if (before - usedBytes(txn) > bytes / COST_MAX) {
+      if (usedPages(txn) < before) {
         txn.commit();
       }
       return next;
     }
   }
 
-  private long usedBytes(Txn<MemorySegment> txn) {
-    return LmdbEnvironment.pages(engine.database(table).stat(txn))
-        * engine.environment().pageBytes();
+  private long usedPages(Txn<MemorySegment> txn) {
+    return LmdbEnvironment.pages(engine.database(table).stat(txn));
   }
 
   private static Bytes copy(MemorySegment mapped) {

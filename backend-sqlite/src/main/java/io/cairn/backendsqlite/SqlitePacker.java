@@ -21,9 +21,6 @@ final class SqlitePacker {
   /** A longer value is left in place, so that a step's memory is bounded. */
   private static final int VALUE_BYTES_MAX = 2 << 20;
 
-  /** A step is committed only if it frees a byte for this many that it writes. */
-  private static final int COST_MAX = 16;
-
   private final Session session;
   private final SqliteWriter writer;
   private final Table table;
@@ -71,6 +68,6 @@ final class SqlitePacker {
     long before = SqliteFile.usedBytes(session);
     writer.apply(deletions);
     writer.apply(puts);
-    return before - SqliteFile.usedBytes(session) > bytes / COST_MAX;
+    return SqliteFile.usedBytes(session) < before;
   }
 }

@@ -40,6 +40,7 @@ final class ThinnedEngineTest {
   @TempDir Path data;
 
   private final SplittableRandom random = new SplittableRandom(1);
+  private int deletedPercent = 40;
 
   @ParameterizedTest
   @ValueSource(ints = {150, 450, 900})
@@ -57,6 +58,14 @@ final class ThinnedEngineTest {
   void lmdbIsPackedIfAllRowsHaveOneLength() throws IOException {
     assertPacked(
         new LmdbBackend(), IntStream.range(0, BYTES / 300).mapToObj(i -> row(i, 300)).toList());
+  }
+
+  @Test
+  void smallDeletionFreesItsSpaceToo() throws IOException {
+    deletedPercent = 5;
+
+    assertPacked(new LmdbBackend(), rows(450));
+    assertPacked(new SqliteBackend(), rows(450));
   }
 
   @Test
@@ -93,12 +102,12 @@ final class ThinnedEngineTest {
     }
   }
 
-  /** Deletes two fifths of the short rows, and expects the rest to be about as dense as before. */
+  /** Deletes some of the short rows, and expects the rest to be about as dense as before. */
   private void assertPacked(StorageBackend backend, List<Mutation.Put> rows) throws IOException {
     List<Mutation> deletions = new ArrayList<>();
     List<Mutation.Put> kept = new ArrayList<>();
     for (Mutation.Put row : rows) {
-      if (random.nextInt(5) < 2 && row.value().length() % MEBIBYTE != 0) {
+      if (random.nextInt(100) < deletedPercent && row.value().length() % MEBIBYTE != 0) {
         deletions.add(new Mutation.Delete(TABLE, row.key()));
       } else {
         kept.add(row);
@@ -113,7 +122,8 @@ final class ThinnedEngineTest {
       engine.reclaim();
       engine.barrier();
 
-      assertThat(full - engine.size().inUseBytes()).isGreaterThan(BYTES * 3L / 10);
+      assertThat(full - engine.size().inUseBytes())
+          .isGreaterThan(BYTES / 100L * deletedPercent * 3 / 4);
     }
     List<Mutation.Put> found = new ArrayList<>();
     try (StorageEngine engine = open(backend);

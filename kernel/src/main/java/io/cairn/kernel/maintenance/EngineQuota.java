@@ -55,6 +55,9 @@ public final class EngineQuota implements Quota {
   // The engine's size when it was last sampled. Client writes since then are counted in {@code
   // admitted}. The lane sets this field, and any thread may read it.
   private volatile long sampledBytes;
+
+  // Any thread may set this field, and the lane reads it.
+  private volatile Runnable whenNear = () -> {};
   // The pending proposal to raise the alarm, if any. This object's lock guards the field.
   private @Nullable CompletableFuture<Void> raising;
 
@@ -104,6 +107,11 @@ public final class EngineQuota implements Quota {
     }
   }
 
+  /** Sets the action that follows each sample near the quota. */
+  void whenNear(Runnable action) {
+    whenNear = action;
+  }
+
   private boolean isUnlimited() {
     return quotaBytes == Long.MAX_VALUE;
   }
@@ -128,8 +136,12 @@ public final class EngineQuota implements Quota {
       // so that no false alarm is raised.
       sampledBytes = 0;
     }
-    if (busy || sampledBytes > quotaBytes / 10 * 9) {
+    boolean isNear = sampledBytes > quotaBytes / 10 * 9;
+    if (busy || isNear) {
       sampleSoon();
+    }
+    if (isNear) {
+      whenNear.run();
     }
   }
 

@@ -76,6 +76,7 @@ public final class MaintenanceFacade implements MaintenanceService {
   private final MemberStatus memberStatus;
   private final EngineScans reads;
   private final SpaceReclaimer spaceReclaimer;
+  private final QuotaRelief relief;
   private final LeaderTransfer transfer;
 
   /**
@@ -83,6 +84,10 @@ public final class MaintenanceFacade implements MaintenanceService {
    * skip millions of deleted records.
    */
   private final LazyLane statusLane;
+
+  // The compactor writes this revision, and the background lane reads it. A published revision may
+  // not have reached the compactor.
+  private volatile long begunCompaction;
 
   /** Creates the maintenance service. */
   public MaintenanceFacade(ServiceContext context, Parts parts) {
@@ -97,6 +102,9 @@ public final class MaintenanceFacade implements MaintenanceService {
             parts.flushed(), parts.reclaimLane(), parts.quota()::refresh, context.log());
     this.transfer =
         new LeaderTransfer(memberStatus, context.consensus(), parts.health(), context.log());
+    this.begunCompaction = context.statePublisher().state().compactRevision();
+    this.relief = new QuotaRelief(context.time(), this::reclaimWhenCompacted);
+    parts.quota().whenNear(this::relieveQuota);
   }
 
   /**
@@ -104,6 +112,7 @@ public final class MaintenanceFacade implements MaintenanceService {
    * are closed. The background lane must keep running until then.
    */
   public CompletableFuture<Void> stop() {
+    parts.quota().whenNear(() -> {});
     spaceReclaimer.stop();
     return reads.stop();
   }
@@ -191,6 +200,17 @@ public final class MaintenanceFacade implements MaintenanceService {
     return context.administer(caller, this::reclaimWhenCompacted);
   }
 
+  private void relieveQuota() {
+    // The quota is sampled before the member has started.
+    if (memberStatus.leadership().leader() != 0) {
+      relief.relieve(begunCompaction, isFull());
+    }
+  }
+
+  private boolean isFull() {
+    return !parts.alarms().list(Alarm.Kind.NOSPACE).isEmpty();
+  }
+
   private CompletableFuture<Void> reclaimWhenCompacted() {
     return StoreFutures.then(parts.compacted().get(), done -> spaceReclaimer.reclaim());
   }
@@ -228,10 +248,9 @@ public final class MaintenanceFacade implements MaintenanceService {
    * hash from now on.
    */
   public CompletableFuture<?> beforeFreeing(AppliedCompaction compaction) {
-    if (!parts.alarms().list(Alarm.Kind.NOSPACE).isEmpty()) {
-      // An engine may tolerate some garbage, but a full store needs every byte that was freed. The
-      // reclaimer logs a failure.
-      var _ = reclaimWhenCompacted();
+    begunCompaction = compaction.revision();
+    if (isFull()) {
+      relief.relieve(compaction.revision(), true);
     }
     Supplier<IndexView> indexes =
         () -> {

@@ -14,6 +14,7 @@ import io.cairn.spi.store.StoreException;
 import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -153,6 +154,42 @@ final class EngineQuotaTest {
     time.run();
 
     assertThat(unlimited.exceededBy(Long.MAX_VALUE)).isNull();
+  }
+
+  @Test
+  void nearTheQuotaEachCompactionIsReclaimedOnceAndWithPauses() {
+    List<CompletableFuture<Void>> reclaims = new ArrayList<>();
+    QuotaRelief relief =
+        new QuotaRelief(
+            time,
+            () -> {
+              reclaims.add(new CompletableFuture<>());
+              return reclaims.getLast();
+            });
+    long[] compacted = {5};
+    quota.whenNear(() -> relief.relieve(compacted[0], false));
+    engine.size = new StorageSize(Long.MAX_VALUE, 9_000);
+    time.passMillis(1_000);
+    assertThat(reclaims).isEmpty();
+
+    engine.size = new StorageSize(Long.MAX_VALUE, 9_001);
+    quota.refresh();
+    time.run();
+    compacted[0] = 6;
+    time.passMillis(1_000);
+    reclaims.getLast().complete(null);
+    time.passMillis(19_000);
+    assertThat(reclaims).hasSize(1);
+
+    time.passMillis(2_000);
+    assertThat(reclaims).hasSize(2);
+    reclaims.getLast().complete(null);
+    relief.relieve(7, true);
+    assertThat(reclaims).as("a full store does not pause").hasSize(3);
+
+    reclaims.getLast().complete(null);
+    time.passMillis(60_000);
+    assertThat(reclaims).hasSize(3);
   }
 
   private EngineQuota quota(long bytes) {
