@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.index;
 
+import static io.cairn.kernel.records.RevisionKey.ORDER;
+
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.spi.environment.OnLane;
-import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +16,6 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("owner")
 final class ChangedRecords {
-  private static final Comparator<RevisionKey> ORDER =
-      Comparator.comparingLong(RevisionKey::main).thenComparingInt(RevisionKey::sub);
-
   private final PageSlab slab;
   private final RevisionKey from;
   private final long to;

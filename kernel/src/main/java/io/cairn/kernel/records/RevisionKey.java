@@ -6,6 +6,7 @@ import io.cairn.spi.store.Bytes;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.Comparator;
 
 /**
  * The key under which a record is stored. It has the same format as in etcd: main revision (8
@@ -20,6 +21,10 @@ import java.nio.ByteOrder;
  * @param tombstone whether the record is that of a deletion
  */
 public record RevisionKey(long main, int sub, boolean tombstone) {
+
+  /** The order in which records are stored. */
+  public static final Comparator<RevisionKey> ORDER =
+      Comparator.comparingLong(RevisionKey::main).thenComparingInt(RevisionKey::sub);
 
   private static final int LENGTH = 17;
   private static final int TOMBSTONE_LENGTH = 18;

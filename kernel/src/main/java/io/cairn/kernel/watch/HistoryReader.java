@@ -24,9 +24,13 @@ final class HistoryReader {
   private final StatePublisher statePublisher;
   private final FlushedEngine flushed;
 
-  HistoryReader(StatePublisher statePublisher, FlushedEngine flushed) {
+  // Only the catch-up lane uses this.
+  private final IndexSearches searches;
+
+  HistoryReader(StatePublisher statePublisher, FlushedEngine flushed, IndexSearches searches) {
     this.statePublisher = statePublisher;
     this.flushed = flushed;
+    this.searches = searches;
   }
 
   /** The oldest revision that can be watched. */
@@ -184,7 +188,12 @@ final class HistoryReader {
    */
   private StoredEvents stored(Watcher watcher, long from, int fromSub, long to) {
     return new StoredEvents(
-        flushed.engine(), statePublisher, watcher.range, new RevisionKey(from, fromSub, false), to);
+        flushed.engine(),
+        statePublisher,
+        searches,
+        watcher.range,
+        new RevisionKey(from, fromSub, false),
+        to);
   }
 
   private static @Nullable WatchBatch fill(EventCursor events, long to, BatchBuilder builder) {

@@ -41,9 +41,8 @@ final class StoredEvents implements EventCursor {
   /** Before any scan, the index is tried for a range with very few keys and changes. */
   private static final int FIRST_STEPS_MAX = 4096;
 
-  private static final int CHOSEN_MAX = 1024;
-
   private final StatePublisher statePublisher;
+  private final IndexSearches searches;
   private final StorageView view;
   private final KeyRange range;
   private final long to;
@@ -69,10 +68,12 @@ final class StoredEvents implements EventCursor {
   StoredEvents(
       StorageEngine engine,
       StatePublisher statePublisher,
+      IndexSearches searches,
       KeyRange range,
       RevisionKey from,
       long to) {
     this.statePublisher = statePublisher;
+    this.searches = searches;
     this.view = engine.view();
     this.range = range;
     this.unread = from;
@@ -111,18 +112,17 @@ final class StoredEvents implements EventCursor {
 
   /** Returns whether the index has named the next records within this many steps. */
   private boolean choose(long stepsMax) {
-    int limit = Scale.count(CHOSEN_MAX);
-    List<RevisionKey> found;
+    IndexSearches.Found found;
     try (StateView state = StateView.pin(statePublisher)) {
       // The index may have lost compacted records that the engine's older view still has.
       boolean isWhole = state.state().compactRevision() < unread.main();
-      found = isWhole ? state.keys().changes(range, unread, to, limit, stepsMax) : null;
+      found = isWhole ? searches.find(state.keys(), range, unread, to, stepsMax) : null;
     }
     if (found == null) {
       return false;
     }
-    chosen.addAll(found);
-    isAllChosen = found.size() < limit;
+    chosen.addAll(found.records());
+    isAllChosen = found.isAll();
     waste = 0;
     closeScan();
     return true;

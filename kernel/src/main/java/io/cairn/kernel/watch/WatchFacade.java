@@ -72,7 +72,8 @@ public final class WatchFacade implements WatchService, AutoCloseable {
     this.memberStatus = memberStatus;
     this.callers = callers;
     this.previous = previous;
-    this.historyReader = new HistoryReader(statePublisher, flushed);
+    this.historyReader =
+        new HistoryReader(statePublisher, flushed, new IndexSearches(options.catchUpBytes() / 8));
     this.catchUp =
         new CatchUp(
             scheduler,

@@ -50,6 +50,35 @@ final class SharedCatchUpTest {
     assertThat(world.recordsRead).as("each reads its first batch alone").isLessThan(3 * REVISIONS);
   }
 
+  @Test
+  void rangeOfManyKeysIsSearchedOnceForManyResponses() {
+    world.revision();
+    for (int i = 0; i < 80_000; i++) {
+      world.put(i % 4 + "/" + i, "");
+    }
+    world.publish();
+    int changes = 3600;
+    String value = "v".repeat(5000);
+    for (int i = 0; i < changes; i++) {
+      world.revision();
+      world.put(i % 4 + "/" + i, value);
+      world.publish();
+    }
+    world.forget();
+
+    List<List<String>> received =
+        catchUp(IntStream.range(0, 4).mapToObj(i -> watching(i + "/", i + "0", 3)).toList());
+
+    for (int watcher = 0; watcher < 4; watcher++) {
+      assertThat(events(received.get(watcher)).replaceAll("=[^@]*", ""))
+          .isEqualTo(
+              IntStream.iterate(watcher, i -> i < changes, i -> i + 4)
+                  .mapToObj(i -> i % 4 + "/" + i + "@" + (3 + i))
+                  .collect(joining(" ")));
+    }
+    assertThat(world.recordsRead).isLessThan(changes * 5 / 4);
+  }
+
   /** With 300 changes in a revision, one response needs several searches in the index. */
   @ParameterizedTest
   @ValueSource(ints = {1, 300})
