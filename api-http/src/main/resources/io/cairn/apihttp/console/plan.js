@@ -30,7 +30,7 @@ export async function planDeletions(scope, first, last) {
     const outcome = isSame(former, current.get(key)) ? 'done' : current.has(key) || later.has(key) ? 'conflict' : 'restore';
     steps.push({key, former, since: last, isShortLived: former.create_revision >= first, outcome});
   }
-  return {first, last, current, steps: await checked(scope, steps, current)};
+  return {first, last, current, steps: await checked(scope, steps, current, first)};
 }
 
 /** Plans the return to a revision from `wantedUntil`, or from the newest. `actions` are the outcomes that the user has chosen. */
@@ -55,7 +55,7 @@ export async function planState(scope, revision, wantedUntil, actions) {
       steps.push({key, former, seen, since: until, isOutdated, outcome: actions.includes(action) ? outcome : 'kept'});
     }
   }
-  return {first: revision + 1, last: until, withPuts: actions.length > 1, current, steps: await checked(scope, steps, current)};
+  return {first: revision + 1, last: until, withPuts: actions.length > 1, current, steps: await checked(scope, steps, current, revision + 1)};
 }
 
 /** Whether a step has yet to be written. */
@@ -80,9 +80,10 @@ export async function skipDeletedLater(scope, steps) {
 }
 
 /** Takes out the writes that would do harm, and adds the warnings. */
-async function checked({isNamespace, signal}, steps, current) {
-  const warnings = [...current.values()].filter(isTerminating).map(({key}) => ({key, outcome: 'deleting'}));
-  if (warnings.some(({key}) => isNamespace(key))) {
+async function checked({isNamespace, signal}, steps, current, first) {
+  const marked = [...current.values()].filter((kv) => isTerminating(kv) || (kv.mod_revision >= first && hasStatus(kv, 'uninstalled')));
+  const warnings = [];
+  if (marked.some(({key}) => isNamespace(key))) {
     throw new Error('The namespace is still terminating, so Kubernetes would delete its objects again. Wait until it is gone.');
   }
   const hasEnded = new Map([[undefined, false]]);
@@ -110,6 +111,11 @@ async function checked({isNamespace, signal}, steps, current) {
       warnings.push({key, outcome: 'outdated'});
     }
   }
+  const written = new Set(steps.filter(isDue).map(({key}) => key));
+  for (const kv of marked.filter(({key}) => !written.has(key))) {
+    const {mark} = await goBack(kv, (each) => isDoomed(each) || hasStatus(each, 'uninstalled'), signal);
+    warnings.push({key: kv.key, at: Math.min(mark, kv.mod_revision), outcome: isTerminating(kv) ? 'deleting' : 'uninstalled'});
+  }
   return [...steps, ...warnings];
 }
 
@@ -132,7 +138,7 @@ async function deletions(scope, first, last) {
       lives.set(key, await lifeOfNamespace(scope, key, kv.deletedAt - 1));
     }
     const mark = lives.get(key)?.mark;
-    deleted.add((await goBack(kv, (each) => isTerminating(each) || isUninstalling(each) || each.mod_revision > mark, scope.signal)).kv);
+    deleted.add((await goBack(kv, (each) => isDoomed(each) || each.mod_revision > mark, scope.signal)).kv);
   }
   return {deleted, later};
 }
@@ -167,11 +173,11 @@ export async function* changesBetween({ranges, contains, signal}, first, until, 
   }
 }
 
-/** The last version `kv` of a key that is not doomed, or else the oldest that the history has. `mark` is the revision of the first doomed one. */
-async function goBack(last, isDoomed, signal) {
+/** The last version `kv` of a key that is not marked, or else the oldest that the history has. `mark` is the revision of the first marked one. */
+async function goBack(last, isMarked, signal) {
   let [kv, mark] = [last, Infinity];
   try {
-    while (isDoomed(kv) && kv.version > 1) {
+    while (isMarked(kv) && kv.version > 1) {
       mark = Number(kv.mod_revision);
       [kv] = (await call('kv/range', {key: kv.key, revision: kv.mod_revision - 1}, {signal, bytesMax: Infinity})).kvs;
     }
@@ -188,8 +194,13 @@ function isTerminating(kv) {
 }
 
 /** Helm cannot upgrade a release whose record has the label `status=uninstalling`. */
-function isUninstalling({key, value = ''}) {
-  return atob(key).includes('/sh.helm.release.v1.') && atob(value).includes('\n\x06status\x12\x0cuninstalling');
+function isDoomed(kv) {
+  return isTerminating(kv) || hasStatus(kv, 'uninstalling');
+}
+
+/** Whether a key-value is a release of Helm with this label `status`. */
+function hasStatus({key, value = ''}, status) {
+  return atob(key).includes('/sh.helm.release.v1.') && atob(value).includes(`\n\x06status\x12${String.fromCharCode(status.length)}${status}`);
 }
 
 /** The keys of locks and elections are named after their lease. */

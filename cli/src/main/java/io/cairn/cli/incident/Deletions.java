@@ -17,6 +17,9 @@ final class Deletions implements HistoryVisitor {
   private final SavedKeys deleted;
   private final SavedKeys later;
 
+  /** For each object whose deletion has begun, the first record that shows it. */
+  private final SavedKeys marked;
+
   /** The revision since which each terminating namespace is known to be so. */
   private final Map<String, Long> marks = new TreeMap<>();
 
@@ -29,6 +32,7 @@ final class Deletions implements HistoryVisitor {
     this.live = scratch.newKeys();
     this.deleted = scratch.newKeys();
     this.later = scratch.newKeys();
+    this.marked = scratch.newKeys();
   }
 
   @Override
@@ -49,6 +53,7 @@ final class Deletions implements HistoryVisitor {
     if (!keys.contains(key)) {
       return;
     }
+    followMark(record);
     if (record.modRevision() > span.last()) {
       addLater(record);
     } else if (record.version() == 0) {
@@ -89,6 +94,11 @@ final class Deletions implements HistoryVisitor {
     return later;
   }
 
+  /** Returns the earliest known record with the mark that {@code current} has. */
+  KeyValue firstMarked(KeyValue current) {
+    return marked.find(current.key()).orElse(current);
+  }
+
   /** The revision at which the history began. */
   long oldest() {
     return oldest;
@@ -97,6 +107,16 @@ final class Deletions implements HistoryVisitor {
   /** Whether a deleted object or its namespace was terminating already when the history began. */
   boolean hasTerminating() {
     return hasTerminating;
+  }
+
+  private void followMark(KeyValue record) {
+    boolean isMarked = Kubernetes.isDoomed(record) || Kubernetes.isUninstalled(record);
+    boolean wasMarked = marked.find(record.key()).isPresent();
+    if (isMarked && !wasMarked) {
+      marked.put(record.withValue(Bytes.EMPTY));
+    } else if (wasMarked && !isMarked) {
+      marked.remove(record.key());
+    }
   }
 
   private void addDeleted(KeyValue last) {

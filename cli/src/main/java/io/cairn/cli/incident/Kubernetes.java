@@ -28,6 +28,8 @@ final class Kubernetes {
   /** The label {@code status=uninstalling} in protobuf. */
   private static final String UNINSTALLING = "\n\006status\022\014uninstalling";
 
+  private static final String UNINSTALLED = "\n\006status\022\013uninstalled";
+
   private static final int LENGTH_DELIMITED = 2;
   private static final Pattern NAMESPACE = Pattern.compile("/?namespaces/([^/]+)");
 
@@ -84,8 +86,16 @@ final class Kubernetes {
    * such mark.
    */
   static boolean isDoomed(KeyValue kv) {
-    return isTerminating(kv.value())
-        || (kv.key().toUtf8().contains(HELM_RELEASE) && kv.value().toUtf8().contains(UNINSTALLING));
+    return isTerminating(kv.value()) || isRelease(kv, UNINSTALLING);
+  }
+
+  /** Whether the value is what {@code helm uninstall --keep-history} leaves of a release. */
+  static boolean isUninstalled(KeyValue kv) {
+    return isRelease(kv, UNINSTALLED);
+  }
+
+  private static boolean isRelease(KeyValue kv, String status) {
+    return kv.key().toUtf8().contains(HELM_RELEASE) && kv.value().toUtf8().contains(status);
   }
 
   private static Bytes field(Bytes message, int number) {

@@ -20,6 +20,7 @@ enum Outcome {
   SHORT_LIVED("Warning: these were also created within these revisions, so they may be routine"),
   OPAQUE("Warning: these are encrypted or CBOR, so it is unknown whether they were terminating"),
   STILL_TERMINATING("Warning: Kubernetes is still deleting these, and what they own or contain"),
+  UNINSTALLED("Warning: Helm has marked these releases as uninstalled"),
   TERMINATING("Refused, because they were terminating, and Kubernetes would delete them again"),
   REFUSED("Refused by the cluster");
 

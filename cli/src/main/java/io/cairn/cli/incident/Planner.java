@@ -34,6 +34,7 @@ record Planner(
   Plan ofDeletions(Span span) throws ToolException {
     SavedKeys current = readCurrent();
     Deletions found = readDeletions(span, span.first() - 1);
+    countMarked(current, found, span.first());
     return new Plan(
         span.first() - 1,
         span.last(),
@@ -101,8 +102,12 @@ record Planner(
                               && !Kubernetes.isDoomed(last))
                       .ifPresent(last -> tallies.count(last.key(), Outcome.OUTDATED));
                   writer.visit(difference);
+                  if (difference.seen() != null) {
+                    current.remove(difference.key());
+                  }
                 }
               });
+          countMarked(current, between, revision + 1);
         });
   }
 
@@ -220,18 +225,31 @@ record Planner(
 
   private SavedKeys readCurrent() throws ToolException {
     SavedKeys current = scratch.newKeys();
-    var _ = cluster.copyState(0, current);
+    tallies.comparesWith(cluster.copyState(0, current));
     for (KeyValue each : current) {
-      if (Kubernetes.isTerminating(each.value())) {
-        if (cluster.keys().isNamespace(each.key())) {
-          throw new ToolException(
-              "the namespace is still terminating, so Kubernetes would delete its objects again;"
-                  + " wait until it is gone, and list the changes again");
-        }
-        tallies.count(each.key(), Outcome.STILL_TERMINATING);
+      if (cluster.keys().isNamespace(each.key()) && Kubernetes.isTerminating(each.value())) {
+        throw new ToolException(
+            "the namespace is still terminating, so Kubernetes would delete its objects again;"
+                + " wait until it is gone, and list the changes again");
       }
     }
     return current;
+  }
+
+  /** An accident may only mark an object, which the return of deleted keys does not take back. */
+  private void countMarked(SavedKeys kept, Deletions history, long first) {
+    tallies.countOutside(
+        kept.stream()
+            .filter(each -> Kubernetes.isTerminating(each.value()))
+            .map(history::firstMarked),
+        first,
+        Outcome.STILL_TERMINATING);
+    tallies.countOutside(
+        kept.stream()
+            .filter(each -> each.modRevision() >= first && Kubernetes.isUninstalled(each))
+            .map(history::firstMarked),
+        first,
+        Outcome.UNINSTALLED);
   }
 
   private Deletions readDeletions(Span span, long from) throws ToolException {

@@ -35,6 +35,7 @@ final class Tallies {
   private final long listedMax;
   private final Map<Outcome, Tally> all = new EnumMap<>(Outcome.class);
 
+  private long currentRevision;
   private boolean hasKubernetesObjects;
   private boolean hasBareNamespace;
 
@@ -74,6 +75,15 @@ final class Tallies {
         tally.revisions.put(each.key(), each.modRevision());
       }
     }
+  }
+
+  /** Notes the revision at which the current keys were read. */
+  void comparesWith(long revision) {
+    currentRevision = revision;
+  }
+
+  long currentRevision() {
+    return currentRevision;
   }
 
   /** Notes a value that the undo writes. */

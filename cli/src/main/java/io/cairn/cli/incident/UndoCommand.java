@@ -37,6 +37,7 @@ import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
@@ -130,22 +131,25 @@ public final class UndoCommand implements Command {
     if (source.equals(cluster) && keys.isWholePrefix()) {
       var question = new Question.History(KeyRange.prefix(keys.prefix()), 0, until, rows);
       Changes found = Inquiries.ask(cluster.client(), question, Changes.class);
-      report.list(found, null, found.revision());
+      report.list(found, Instant.now(), null, found.revision());
     } else {
-      var list = new ChangeList(keys, until, source.times());
+      HistoryTimes times = source.times();
+      var list = new ChangeList(keys, until, times);
       Changes found = list.changes(source.replay(0, until, list), rows);
-      if (source.equals(cluster)) {
-        found = dated(found, cluster.client());
-      }
-      report.list(found, list.namespaceDeletion().orElse(null), cluster.header().revision());
+      Optional<Changes> dated =
+          source.equals(cluster) ? dated(found, cluster.client()) : Optional.empty();
+      report.list(
+          dated.orElse(found),
+          dated.isPresent() ? Instant.now() : times.now(),
+          list.namespaceDeletion().orElse(null),
+          cluster.header().revision());
     }
   }
 
   /** Another member may know times that this one does not. */
-  private static Changes dated(Changes changes, CairnClient client) throws ToolException {
+  private static Optional<Changes> dated(Changes changes, CairnClient client) throws ToolException {
     return Inquiries.askIfKnown(client, new Question.Ages(changes.bounds()), long[].class)
-        .map(changes::withAges)
-        .orElse(changes);
+        .map(changes::withAges);
   }
 
   private static void undo(Planner planner, UndoOptions options, UndoReport report)

@@ -27,9 +27,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The output of {@code cairnutl undo}. Each step ends with the next command. */
@@ -87,7 +89,8 @@ record UndoReport(
     }
   }
 
-  void list(Changes changes, @Nullable Span namespaceDeletion, long clusterRevision) {
+  /** The ages of {@code changes} refer to {@code now}. */
+  void list(Changes changes, Instant now, @Nullable Span namespaceDeletion, long clusterRevision) {
     if (report.isJson()) {
       report.json(
           new Listed(
@@ -104,7 +107,7 @@ record UndoReport(
     if (changes.oldestRevision() > 1) {
       out.println("The oldest rows may lack their beginning. " + whereEarlierChangesAre());
     }
-    var tables = new BurstTables(report, Instant.now());
+    var tables = new BurstTables(report, now);
     tables.list("Deletions", changes.deletions(), span -> DELETED + " " + span);
     tables.list(
         "Puts",
@@ -190,7 +193,12 @@ record UndoReport(
       new BurstTables(report, drawing.now())
           .draw(options.undoesPuts() ? "Changes" : "Deletions", drawing.around());
     }
-    tallies.forEach((outcome, tally) -> print(applied ? outcome.applied : outcome.planned, tally));
+    tallies.forEach((outcome, tally) -> {
+      print(applied ? outcome.applied : outcome.planned, tally);
+      if (outcome == Outcome.STILL_TERMINATING || outcome == Outcome.UNINSTALLED) {
+        tally.keys.stream().findFirst().ifPresent(key -> offerUnmarking(run, tally, key));
+      }
+    });
     if (tallies.hasAny(Outcome.TERMINATING)) {
       out.println(
           "\nTo restore terminating objects as they were before, "
@@ -231,6 +239,18 @@ record UndoReport(
               + "Start kube-controller-manager when all owners are back. It deletes objects whose"
               + " owner is missing.");
     }
+  }
+
+  private void offerUnmarking(Run run, Tallies.Tally tally, Bytes key) {
+    long mark = Objects.requireNonNull(tally.revisions.get(key));
+    offer(
+        "To take back such a mark, go back to the revision before it. For the first of these",
+        between(
+            pinned(run)
+                .without(DELETED, BACKUP, UndoOptions.REMOVE_NEW)
+                .with(UndoOptions.REVERT_CHANGED)
+                .with(UndoOptions.MATCH, "^" + Pattern.quote(key.toUtf8()) + "$"),
+            new Span(mark, Math.max(mark, run.tallies().currentRevision()))));
   }
 
   private void offerOtherBounds(Surroundings around, NextCommand same) {

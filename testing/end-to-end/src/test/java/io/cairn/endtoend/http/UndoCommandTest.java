@@ -33,6 +33,19 @@ final class UndoCommandTest extends UndoRules {
   }
 
   @Test
+  void previewOffersToTakeBackAMark() {
+    put(ALIVE, RELEASE, "pod", "other");
+    put(UNINSTALLING, RELEASE);
+    long accident = delete("pod");
+    put(UNINSTALLED, RELEASE);
+    put("newer", "other");
+
+    undo("--deleted " + accident).follow("such a mark").follow("To write").succeeded();
+
+    assertThat(keys()).isEqualTo(Map.of(RELEASE, ALIVE, "other", "newer"));
+  }
+
+  @Test
   void revisionsOutsideTheHistoryAreRefused() {
     put("x", "key");
     long accident = delete("");

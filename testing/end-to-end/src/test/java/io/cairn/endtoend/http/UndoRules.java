@@ -42,6 +42,11 @@ abstract class UndoRules {
   private static final String ALIVE_PROTOBUF = "k8s\0\022\005\012\003\012\001n";
   private static final String TERMINATING_PROTOBUF =
       "k8s\0\022\011\012\007\012\001n\112\002\010\001";
+  static final String RELEASE = "secrets/shop/sh.helm.release.v1.shop.v1";
+  static final String UNINSTALLING =
+      "k8s\0\022\032\012\030\132\026\012\006status\022\014uninstalling";
+  static final String UNINSTALLED =
+      "k8s\0\022\031\012\027\132\025\012\006status\022\013uninstalled";
 
   final WriteFaults faults = new WriteFaults();
   HttpServer server;
@@ -248,15 +253,30 @@ abstract class UndoRules {
 
   @Test
   void helmReleaseReturnsAsItWasBeforeItsUninstallation() throws Exception {
-    String release = "secrets/shop/sh.helm.release.v1.shop.v1";
-    String marked = "k8s\0\022\032\012\030\132\026\012\006status\022\014uninstalling";
-    put(ALIVE_PROTOBUF, release, "secrets/shop/other");
-    put(marked, release, "secrets/shop/other");
+    put(ALIVE_PROTOBUF, RELEASE, "secrets/shop/other");
+    put(UNINSTALLING, RELEASE, "secrets/shop/other");
 
     previewAccident();
     write();
 
-    assertThat(keys()).isEqualTo(Map.of(release, ALIVE_PROTOBUF, "secrets/shop/other", marked));
+    assertThat(keys())
+        .isEqualTo(Map.of(RELEASE, ALIVE_PROTOBUF, "secrets/shop/other", UNINSTALLING));
+  }
+
+  @Test
+  void objectsThatWereOnlyMarkedAreNamedUnlessTheyAreReverted() throws Exception {
+    put(UNINSTALLED, RELEASE + "0");
+    long before = put(ALIVE, RELEASE, "claim", "pod");
+    long release = put(UNINSTALLING, RELEASE);
+    long accident = delete("pod");
+    long claim = put(TERMINATING, "claim");
+    put(TERMINATING, "claim");
+    put(UNINSTALLED, RELEASE);
+
+    assertThat(previewDeletions(Long.toString(accident), ""))
+        .containsPattern("still deleting.*: 1\\s+" + prefix + "claim\\s+at " + claim)
+        .containsPattern("as uninstalled.*: 1\\s+" + prefix + RELEASE + "\\s+at " + release);
+    assertThat(previewState(before, true)).doesNotContain("still deleting", "as uninstalled");
   }
 
   @Test

@@ -50,6 +50,7 @@ record UndoRun(Path directory, int exitCode, String output) {
                 });
     List<String> words =
         Stream.of(line.strip().split(" +", -1))
+            .map(word -> word.replaceFirst("^'(.*)'$", "$1"))
             .map(word ->
                 word.contains("cairn-undo-")
                     ? directory.resolve(Path.of(word).getFileName()).toString()
