@@ -49,9 +49,31 @@ public final class Bursts {
     /** The changes of its largest revision. */
     long peak;
 
+    /** The changes that do not support {@code key} in a majority vote among the directories. */
+    long outvoted;
+
     Group(long revision) {
       this.first = revision;
       this.last = revision;
+    }
+
+    /** Keeps an example from the main directory, because the first key is often routine. */
+    void voteWith(Group other) {
+      long mine = changes - outvoted;
+      long theirs = other.changes - other.outvoted;
+      outvoted += other.outvoted;
+      if (!directoryOf(key).equals(directoryOf(other.key))) {
+        outvoted += 2 * Math.min(mine, theirs);
+        key = theirs > mine ? other.key : key;
+      }
+    }
+
+    private static Bytes directoryOf(Bytes key) {
+      int end = key.length();
+      while (end > 0 && key.byteAt(end - 1) != '/') {
+        end--;
+      }
+      return key.slice(0, end);
     }
   }
 
@@ -220,6 +242,7 @@ public final class Bursts {
     Group later = gap.later();
     groups.remove(later.first);
     Group earlier = groups.lowerEntry(later.first).getValue();
+    earlier.voteWith(later);
     earlier.last = later.last;
     earlier.changes += later.changes;
     earlier.requests += later.requests;

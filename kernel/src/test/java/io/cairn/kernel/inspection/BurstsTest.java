@@ -56,6 +56,19 @@ final class BurstsTest {
   }
 
   @Test
+  void exampleIsFromTheDirectoryOfMostChanges() {
+    Bursts bursts = new Bursts(revision -> 1000 - revision);
+    for (int i = 0; i < 100; i++) {
+      Bytes key = Bytes.utf8((i % 3 == 0 ? "/jobs/" : "/users/") + i);
+      bursts.add(i + 2, () -> key);
+    }
+
+    assertThat(bursts.list(10))
+        .singleElement()
+        .matches(row -> row.key().toUtf8().startsWith("/users/"));
+  }
+
+  @Test
   void neitherAStallNorASmallChangeOfRateDividesALoop() {
     assertThat(paced(100, 2, 2, 1400).list(10)).hasSize(1);
     assertThat(paced(100, 2, 3, 1400).list(10)).hasSize(2);
