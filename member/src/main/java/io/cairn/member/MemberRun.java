@@ -257,16 +257,19 @@ public final class MemberRun implements AutoCloseable {
         explained(
             CompletableFuture.anyOf(created, departed),
             "cannot apply --initial-users-file or the root password"),
-        _ -> steps.end(departed.isDone() ? new StartResult.Removed() : serving(kernel)));
+        _ -> steps.end(departed.isDone() ? new StartResult.Removed() : serving(kernel, mayClose)));
   }
 
-  private StartResult serving(Kernel kernel) {
+  private StartResult serving(Kernel kernel, boolean mayClose) {
     if (host.requiresAuthentication() && !kernel.auth().isEnabled()) {
       throw new StartRefusal(
-          "the store is open, although users are configured. Initial users apply only to a store"
-              + " that never had users or roles, and a root password only to one that has not"
-              + " served yet. If it was restored and no client has used it, restore it again."
-              + " Otherwise remove ETCD_ROOT_PASSWORD, ETCD_ROOT_PASSWORD_FILE and"
+          "the store is open, although users are configured. "
+              + (mayClose
+                  ? "They apply only to a store that never had users or roles. Remove"
+                  : "A root password applies only to a store that has not served yet. If it was"
+                      + " restored without users, and no client has used it, restore it again."
+                      + " Otherwise remove")
+              + " ETCD_ROOT_PASSWORD, ETCD_ROOT_PASSWORD_FILE and"
               + " --initial-users-file (in the chart, auth.users). To enable authentication, then"
               + " run 'etcdctl user add root', or 'user passwd root' if that user exists, and"
               + " 'etcdctl auth enable'");
