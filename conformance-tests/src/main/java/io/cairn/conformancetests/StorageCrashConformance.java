@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.conformancetests.explore.Contents;
+import io.cairn.conformancetests.internal.Timeouts;
 import io.cairn.conformancetests.internal.UsedOptions;
 import io.cairn.conformancetests.report.ChildJvm;
 import io.cairn.conformancetests.report.Remark;
@@ -36,7 +37,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * must be registered as a service provider.
  */
 public abstract class StorageCrashConformance extends StorageSuite {
-  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
   private static final int KILLS = 3;
 
   @Nested
@@ -130,7 +130,7 @@ public abstract class StorageCrashConformance extends StorageSuite {
 
   private int exitCode(Process process) throws Exception {
     try {
-      assertThat(process.waitFor(TIMEOUT_NANOS, TimeUnit.NANOSECONDS)).as(this::output).isTrue();
+      assertThat(process.waitFor(Timeouts.STEP)).withFailMessage(this::timeout).isTrue();
       return process.exitValue();
     } finally {
       process.destroyForcibly().waitFor();
@@ -179,14 +179,19 @@ public abstract class StorageCrashConformance extends StorageSuite {
   }
 
   private void awaitReports(Path report, long count, Process process) throws Exception {
-    long deadline = System.nanoTime() + TIMEOUT_NANOS;
+    long deadline = System.nanoTime() + Timeouts.STEP.toNanos();
     while (Files.size(report) < count * Long.BYTES) {
-      assertThat(System.nanoTime()).as("the timeout for %s reports", count).isLessThan(deadline);
+      assertThat(System.nanoTime()).withFailMessage(this::timeout).isLessThan(deadline);
       // waitFor returns true early if the process exits by itself.
       assertThat(process.waitFor(5, TimeUnit.MILLISECONDS))
           .as(() -> "the process exited: " + output())
           .isFalse();
     }
+  }
+
+  private String timeout() {
+    return "a child process has not opened the engine and made a few barriers within %d s. %s. Its output: %s"
+        .formatted(Timeouts.STEP.toSeconds(), Timeouts.IF_SLOW, output());
   }
 
   private String output() {

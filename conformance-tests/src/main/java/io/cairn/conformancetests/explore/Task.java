@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.explore;
 
+import io.cairn.conformancetests.internal.Timeouts;
 import io.cairn.conformancetests.report.BrokenRule;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
@@ -12,8 +13,7 @@ import java.util.stream.Stream;
 
 /** Calls an engine on a new thread, so that a deadlock becomes a failure with a stack trace. */
 final class Task {
-  /** The longest step takes the built-in engines a few seconds. */
-  private static final int SECONDS_MAX = Integer.getInteger("cairn.history.seconds", 120);
+  private static final long SECONDS_MAX = Timeouts.STEP.toSeconds();
 
   private final FutureTask<Boolean> result;
   private final Thread thread;
@@ -48,8 +48,9 @@ final class Task {
       thread.interrupt();
       throw new BrokenRule(
           Subject.ANY_RULE,
-          "the step has not ended after %d s; it is at %s. If the engine is slow and does not hang, raise -Dcairn.history.seconds"
-              .formatted(SECONDS_MAX, Stream.of(e.getStackTrace()).limit(8).toList()),
+          "the step has not ended after %d s; it is at %s. %s"
+              .formatted(
+                  SECONDS_MAX, Stream.of(e.getStackTrace()).limit(8).toList(), Timeouts.IF_SLOW),
           e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

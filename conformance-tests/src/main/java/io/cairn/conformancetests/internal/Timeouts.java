@@ -3,13 +3,21 @@ package io.cairn.conformancetests.internal;
 
 import java.time.Duration;
 
-/** How long the kits for transports and for the protocol wait by default. */
+/** How long the kits wait by default. */
 public final class Timeouts {
   /** The time to wait for an expected event. */
   public static final Duration EVENT = Duration.ofSeconds(Long.getLong("cairn.event.seconds", 20));
 
   /** A call's deadline is later, so that its expiry does not pass for the expected event. */
   public static final Duration CALL = EVENT.plusSeconds(10);
+
+  /** The time for one step of a storage engine. The longest takes a built-in engine seconds. */
+  public static final Duration STEP =
+      Duration.ofSeconds(Long.getLong("cairn.history.seconds", 120));
+
+  /** The advice when {@link #STEP} has passed. */
+  public static final String IF_SLOW =
+      "If the engine is slow and does not hang, raise -Dcairn.history.seconds";
 
   private Timeouts() {}
 }
