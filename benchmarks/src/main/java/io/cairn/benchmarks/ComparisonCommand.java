@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -197,7 +198,12 @@ final class ComparisonCommand implements Callable<Integer> {
     int startRounds = within("--starts", starts, 1, 1_000);
     Map<String, String> circumstances = new LinkedHashMap<>();
     circumstances.put("Date", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
-    circumstances.put("Command", "`benchmarks/compare " + String.join(" ", arguments) + "`");
+    circumstances.put(
+        "Command",
+        arguments.stream()
+            .map(word ->
+                word.matches("[\\w/.,:=@%+-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
+            .collect(Collectors.joining(" ", "`cairnutl benchmark ", "`")));
     circumstances.put("Members of each server", Integer.toString(members));
     circumstances.put("Machine", Machine.here(directory).line());
     circumstances.put("Cairn", cairn.version());
