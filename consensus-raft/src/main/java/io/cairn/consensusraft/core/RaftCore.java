@@ -112,6 +112,11 @@ public final class RaftCore {
         }
       }
       case Input.Gone gone -> elections.onGone(gone.peer());
+      case Input.Campaign campaign -> {
+        if (campaign.term() == state.term) {
+          elections.onTimeoutNow();
+        }
+      }
       case Input.Receiving receiving -> receiving(receiving.peer());
       case Input.Paged paged -> {
         if (paged.to() == state.self) {

@@ -3,6 +3,7 @@ package io.cairn.consensusraft.runtime;
 
 import io.cairn.consensusraft.core.Configuration;
 import io.cairn.consensusraft.core.CoreObserver;
+import io.cairn.consensusraft.core.Input;
 import io.cairn.consensusraft.core.RaftCore;
 import io.cairn.consensusraft.core.Settings;
 import io.cairn.consensusraft.identity.IncarnationGuard;
@@ -397,6 +398,11 @@ public final class RaftConsensus implements Consensus, MetricSource {
     CompletableFuture<Void> future = new CompletableFuture<>();
     ask(new RaftRequests.Transfer(member, future), future);
     return future;
+  }
+
+  @Override
+  public void campaign(long term) {
+    inbox.report(new Input.Campaign(term));
   }
 
   @Override

@@ -285,6 +285,19 @@ final class RaftCoreTest {
   }
 
   @Test
+  void campaignOverridesOnlyTheLeaderThatItNames() {
+    RaftCore core = follower(new HardState(2, 0, 1), entry(1, 1));
+    core.step(
+        List.of(new Input.Receive(new Message.Heartbeat(new Message.Header(2, 1, 2, 0), 1, 0))));
+
+    assertThat(core.step(List.of(new Input.Campaign(1))).send()).isEmpty();
+    assertThat(core.step(List.of(new Input.Campaign(2))).send())
+        .hasSize(2)
+        .allMatch(sent -> sent.message() instanceof Message.VoteRequest vote && vote.forced());
+    assertThat(core.role().term()).isEqualTo(3);
+  }
+
+  @Test
   void leaderStaysWhileALongMessageIsUnderWayInEitherDirection() {
     RaftCore core = follower(new HardState(1, 0, 1), entry(1, 1));
     core.step(Collections.nCopies(10, new Input.Tick()));

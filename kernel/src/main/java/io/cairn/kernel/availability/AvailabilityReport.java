@@ -99,4 +99,11 @@ public final class AvailabilityReport {
             + " member; check its network and its processor load",
         field("to", Long.toHexString(successor)));
   }
+
+  static void logCampaign(EventLog log, long leader) {
+    log.warn(
+        "starting an election, because the followers reach each other much sooner than the leader;"
+            + " check its network and its processor load",
+        field("leader", Long.toHexString(leader)));
+  }
 }

@@ -82,6 +82,27 @@ final class PeerReports {
   }
 
   /**
+   * Returns the voters that wait for {@code leader}, in ascending order. The list is empty unless
+   * they are a majority, and reach each other much sooner than the leader.
+   */
+  List<Long> listHeldUpBy(long leader) {
+    Peer slowest = peers.get(leader);
+    if (slowest == null || now - slowest.askedAt <= PROMPT || !isWellConnected()) {
+      return List.of();
+    }
+    List<Long> waiting =
+        voters.stream().filter(voter -> voter == self || waits(voter)).sorted().toList();
+    return waiting.size() > voters.size() / 2 ? waiting : List.of();
+  }
+
+  private boolean waits(long voter) {
+    Peer peer = peers.get(voter);
+    return peer != null
+        && now - peer.askedAt <= PROMPT
+        && reports(peer, PROMPT, report -> report.isWellConnected() && !report.isPrompt());
+  }
+
+  /**
    * Returns a voter that serves promptly, or 0. A release before R6 shows only that it can be
    * reached, so it counts once this member's doubt has outlasted an election.
    */

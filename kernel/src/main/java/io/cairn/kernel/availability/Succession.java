@@ -8,9 +8,10 @@ import io.cairn.kernel.peer.PeerResponse;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.environment.OnLane;
+import java.util.List;
 import java.util.concurrent.Executor;
 
-/** Passes this member's leadership to one that is better off. */
+/** Passes leadership to a member that is better off. */
 @OnLane("availability")
 final class Succession {
   /** How long the leader's links must be slow. A cut of this length causes an election anyway. */
@@ -28,6 +29,7 @@ final class Succession {
 
   private long sinceAttempt = REST_TICKS;
   private long attemptTerm;
+  private long heldUp;
 
   Succession(ServiceContext context, PeerReports reports, Executor logLane) {
     this.context = context;
@@ -37,10 +39,13 @@ final class Succession {
 
   void tick(Leadership leadership, long stuckTicks) {
     sinceAttempt++;
+    List<Long> waiting = reports.listHeldUpBy(leadership.leader());
+    heldUp = waiting.isEmpty() ? 0 : heldUp + 1;
     if (!leadership.self()) {
-      return;
-    }
-    if (stuckTicks > 0 && stuckTicks % LASTING == 0) {
+      if (heldUp >= SLOW_TICKS && sinceAttempt >= REST_TICKS) {
+        replaceCongested(leadership, waiting.getFirst());
+      }
+    } else if (stuckTicks > 0 && stuckTicks % LASTING == 0) {
       leaveStuck();
     } else if (reports.slowTicks() >= SLOW_TICKS
         && sinceAttempt >= (leadership.term() == attemptTerm ? RETRY_TICKS : REST_TICKS)) {
@@ -70,6 +75,19 @@ final class Succession {
       logLane.execute(() -> AvailabilityReport.logCongestion(context.log(), successor));
       // On such a link, a timeout does not show a failure. A member that still leads tries again.
       var _ = context.consensus().transferLeadership(successor);
+    }
+  }
+
+  /**
+   * A transfer waits behind the entries on the slow links. Followers take an election timeout to
+   * trust their own links, so the leader has had that long for it.
+   */
+  private void replaceCongested(Leadership leadership, long candidate) {
+    // All rest, or each would take its turn under a load that congests any leader.
+    sinceAttempt = 0;
+    if (candidate == context.memberStatus().memberId() && context.consensus().needsMajority()) {
+      logLane.execute(() -> AvailabilityReport.logCampaign(context.log(), leadership.leader()));
+      context.consensus().campaign(leadership.term());
     }
   }
 }

@@ -175,9 +175,7 @@ final class LeaseRenewer {
                     StoreFutures.run(
                         result,
                         () -> {
-                          // Check the leadership too. Obtaining a read index does not prove
-                          // leadership,
-                          // because followers can also obtain one.
+                          // A read index does not prove leadership: followers obtain one too.
                           if (!leadsIn(term)) {
                             again.run();
                           } else if (failure != null) {

@@ -80,6 +80,7 @@ final class LeaseWorld implements Proposer, Consensus {
   long committedAhead;
   Configuration configuration = Configuration.EMPTY;
   final List<Long> successors = new ArrayList<>();
+  final List<Long> campaigns = new ArrayList<>();
 
   /** A member without a network. */
   LeaseWorld() {
@@ -327,6 +328,11 @@ final class LeaseWorld implements Proposer, Consensus {
   public CompletionStage<Void> transferLeadership(long member) {
     successors.add(member);
     return CompletableFuture.allOf();
+  }
+
+  @Override
+  public void campaign(long term) {
+    campaigns.add(term);
   }
 
   @Override

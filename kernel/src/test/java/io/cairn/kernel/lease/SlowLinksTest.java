@@ -27,7 +27,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Leases are renewed while the messages of consensus are held up, and the kernel's are slow. */
 final class SlowLinksTest {
   private static final long TERM = 2;
+  private static final long LOWEST = -1;
   private static final Caller GO_CLIENT = new Caller(null, null, true, false, new MobileCall());
+  private static final PeerResponse.Serving WAITING =
+      new PeerResponse.Serving(false, true, false, TERM + 1);
 
   private final LocalNetwork network = new LocalNetwork();
   private final LeaseWorld world = new LeaseWorld(1, network);
@@ -40,7 +43,7 @@ final class SlowLinksTest {
 
   @BeforeEach
   void lead() {
-    for (long peer : List.of(2L, 3L, 4L, 5L, 6L)) {
+    for (long peer : List.of(LOWEST, 2L, 3L, 4L, 5L, 6L)) {
       var endpoint = network.join(peer, LeaseWorld.url(peer));
       endpoint.reach(1, List.of(LeaseWorld.url(1)));
       var calls = new PeerCalls(endpoint);
@@ -192,6 +195,48 @@ final class SlowLinksTest {
     assertThat(world.successors).hasSize(2);
     world.time.passMillis(5_000);
     assertThat(world.successors).hasSize(3);
+  }
+
+  @Test
+  void followerReplacesALeaderOnlyIfItHoldsUpAMajority() {
+    world.follow(TERM + 1, 2);
+    vouch(2, TERM + 1);
+    reports.put(3L, WAITING);
+    world.time.passMillis(20_000);
+    assertThat(world.campaigns).as("the leader's links are quick").isEmpty();
+
+    reports.put(3L, new PeerResponse.Serving(true, true, false, TERM + 1));
+    reports.remove(2L);
+    world.time.passMillis(20_000);
+    assertThat(world.campaigns).as("the leader serves the other follower").isEmpty();
+
+    vouch(3, TERM + 1);
+    world.time.passMillis(20_000);
+    assertThat(world.campaigns).as("the other follower is not well connected").isEmpty();
+
+    reports.put(3L, WAITING);
+    world.time.passMillis(1_900);
+    assertThat(world.campaigns).isEmpty();
+    world.time.passMillis(55_000);
+    assertThat(world.campaigns).containsExactly(TERM + 1);
+    world.time.passMillis(10_000);
+    assertThat(world.campaigns).hasSize(2);
+  }
+
+  @Test
+  void onlyOneOfTheWaitingFollowersCampaigns() {
+    world.configuration = new Configuration(List.of(LOWEST, 1L, 2L), List.of());
+    world.follow(TERM + 1, 2);
+    reports.put(LOWEST, WAITING);
+    world.time.passMillis(20_000);
+    assertThat(world.campaigns).isEmpty();
+
+    world.configuration = new Configuration(List.of(1L, 2L, 3L), List.of());
+    reports.put(3L, WAITING);
+    world.time.passMillis(20_000);
+    assertThat(world.campaigns).as("it rests after the other's attempt").isEmpty();
+    world.time.passMillis(30_000);
+    assertThat(world.campaigns).hasSize(1);
   }
 
   private void vouch(long peer, long term) {

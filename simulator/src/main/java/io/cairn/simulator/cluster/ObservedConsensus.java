@@ -154,6 +154,11 @@ final class ObservedConsensus implements Consensus {
   }
 
   @Override
+  public void campaign(long term) {
+    consensus.campaign(term);
+  }
+
+  @Override
   public long vouchedTerm() {
     long term = consensus.vouchedTerm();
     boolean isLessor = status().leadership().self() && leadsIn == term && appliedTerm >= term;

@@ -74,6 +74,12 @@ public interface Consensus {
    */
   CompletionStage<Void> transferLeadership(long member);
 
+  /**
+   * Asks this member to replace the leader of {@code term}, whose links are too slow for a
+   * transfer. An engine may ignore the call.
+   */
+  default void campaign(long term) {}
+
   /** The engine's status: a consistent snapshot, possibly slightly stale. */
   ConsensusStatus status();
 
