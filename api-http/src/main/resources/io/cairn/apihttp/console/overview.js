@@ -209,7 +209,7 @@ function aboutView({own, members}) {
       ['Cluster ID', el('code', {}, hexId(own.header.cluster_id))],
       ['Term', own.raftTerm],
       ['History', compacted > 0 ? `from revision ${number(compacted)}` : 'never compacted'],
-      ...(members.length > 1 ? [['Data', comparison(members)]] : []),
+      ...(members.length > 1 ? [['Keys and history', comparison(members)]] : []),
       ['Archive', archive(members)],
       ...(about ? [['Cairn', about.version], ['Java', about.java]] : []),
       ...(checks.length ? [['Health checks', el('div', {class: 'line'}, checks)]] : []),

@@ -94,7 +94,7 @@ public final class WindowComparison implements MetricSource {
     MetricSink.Values equal =
         sink.gauge(
             "cairn_members_equal_timestamp_seconds",
-            "When the whole store was last found equal on all members; 0 if unknown.");
+            "When the keys and their history were last found equal on all members; 0 if unknown.");
     if (hasPeers()) {
       equal.add(TimeUnit.MILLISECONDS.toSeconds(equalMillis));
     }
