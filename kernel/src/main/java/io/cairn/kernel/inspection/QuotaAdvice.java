@@ -37,9 +37,9 @@ public final class QuotaAdvice {
         total.historyBytes() > total.liveBytes()
             ? "history fills the store; compact it, clear the alarm, and set or shorten"
                 + " --auto-compaction-retention. 'cairnutl du' shows the details"
-            : "current keys fill the store; delete some and compact, or raise"
-                + " --quota-backend-bytes, and then clear the alarm. 'cairnutl du' shows the"
-                + " details",
+            : "current keys fill the store. If 'etcdctl defrag' frees too little, delete some and"
+                + " compact, or raise --quota-backend-bytes. Then clear the alarm. 'cairnutl du'"
+                + " shows the details",
         field("live-bytes", total.liveBytes()),
         field("history-bytes", total.historyBytes()),
         field("largest", cause.name().toString()),

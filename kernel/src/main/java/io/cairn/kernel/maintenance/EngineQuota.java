@@ -18,6 +18,7 @@ import io.cairn.spi.store.Alarm;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +58,7 @@ public final class EngineQuota implements Quota {
   private volatile long sampledBytes;
 
   // Any thread may set this field, and the lane reads it.
-  private volatile Runnable whenNear = () -> {};
+  private volatile LongConsumer whenNear = _ -> {};
   // The pending proposal to raise the alarm, if any. This object's lock guards the field.
   private @Nullable CompletableFuture<Void> raising;
 
@@ -107,8 +108,8 @@ public final class EngineQuota implements Quota {
     }
   }
 
-  /** Sets the action that follows each sample near the quota. */
-  void whenNear(Runnable action) {
+  /** Sets the action that follows each sample near the quota, and takes the bytes left. */
+  void whenNear(LongConsumer action) {
     whenNear = action;
   }
 
@@ -141,7 +142,7 @@ public final class EngineQuota implements Quota {
       sampleSoon();
     }
     if (isNear) {
-      whenNear.run();
+      whenNear.accept(quotaBytes - sampledBytes);
     }
   }
 

@@ -112,7 +112,7 @@ public final class MaintenanceFacade implements MaintenanceService {
    * are closed. The background lane must keep running until then.
    */
   public CompletableFuture<Void> stop() {
-    parts.quota().whenNear(() -> {});
+    parts.quota().whenNear(_ -> {});
     spaceReclaimer.stop();
     return reads.stop();
   }
@@ -200,10 +200,10 @@ public final class MaintenanceFacade implements MaintenanceService {
     return context.administer(caller, this::reclaimWhenCompacted);
   }
 
-  private void relieveQuota() {
+  private void relieveQuota(long bytesLeft) {
     // The quota is sampled before the member has started.
     if (memberStatus.leadership().leader() != 0) {
-      relief.relieve(begunCompaction, isFull());
+      relief.relieve(begunCompaction, bytesLeft, isFull());
     }
   }
 
@@ -250,7 +250,7 @@ public final class MaintenanceFacade implements MaintenanceService {
   public CompletableFuture<?> beforeFreeing(AppliedCompaction compaction) {
     begunCompaction = compaction.revision();
     if (isFull()) {
-      relief.relieve(compaction.revision(), true);
+      relief.relieve(compaction.revision(), 0, true);
     }
     Supplier<IndexView> indexes =
         () -> {

@@ -22,6 +22,7 @@ final class QuotaRelief {
   private long reclaimedRevision;
   private int running;
   private long pauseEndNanos;
+  private long mostBytesLeft;
 
   /** Creates an instance. {@code reclaim} must log its own failure. */
   QuotaRelief(TimeSource time, Supplier<CompletableFuture<?>> reclaim) {
@@ -30,15 +31,20 @@ final class QuotaRelief {
     this.pauseEndNanos = time.nanos();
   }
 
-  /** Reclaims once for each compaction. A full store takes no writes, and so waits for no pause. */
-  void relieve(long compactRevision, boolean isFull) {
+  /**
+   * Reclaims at most once for each compaction. A pause ends early if the store has used up half of
+   * the space that it had left, or is full.
+   */
+  void relieve(long compactRevision, long bytesLeft, boolean isFull) {
     long begun;
     synchronized (this) {
       begun = time.nanos();
-      if (compactRevision <= reclaimedRevision
-          || (!isFull && (running > 0 || begun - pauseEndNanos < 0))) {
+      mostBytesLeft = Math.max(mostBytesLeft, bytesLeft);
+      boolean pauses = begun - pauseEndNanos < 0 && bytesLeft > mostBytesLeft / 2;
+      if (compactRevision <= reclaimedRevision || (!isFull && (running > 0 || pauses))) {
         return;
       }
+      mostBytesLeft = bytesLeft;
       reclaimedRevision = compactRevision;
       running++;
     }

@@ -23,6 +23,7 @@ final class EngineQuotaTest {
   private static final Alarm ALARM = new Alarm(KernelWorld.MEMBER, Alarm.Kind.NOSPACE);
 
   private final VirtualTime time = new VirtualTime();
+  private final List<CompletableFuture<Void>> reclaims = new ArrayList<>();
   private final AlarmRegistry alarms = new AlarmRegistry();
   private final SizedEngine engine = new SizedEngine();
   private final RecordingProposer proposer = new RecordingProposer();
@@ -158,16 +159,9 @@ final class EngineQuotaTest {
 
   @Test
   void nearTheQuotaEachCompactionIsReclaimedOnceAndWithPauses() {
-    List<CompletableFuture<Void>> reclaims = new ArrayList<>();
-    QuotaRelief relief =
-        new QuotaRelief(
-            time,
-            () -> {
-              reclaims.add(new CompletableFuture<>());
-              return reclaims.getLast();
-            });
+    QuotaRelief relief = relief();
     long[] compacted = {5};
-    quota.whenNear(() -> relief.relieve(compacted[0], false));
+    quota.whenNear(left -> relief.relieve(compacted[0], left, false));
     engine.size = new StorageSize(Long.MAX_VALUE, 9_000);
     time.passMillis(1_000);
     assertThat(reclaims).isEmpty();
@@ -184,12 +178,35 @@ final class EngineQuotaTest {
     time.passMillis(2_000);
     assertThat(reclaims).hasSize(2);
     reclaims.getLast().complete(null);
-    relief.relieve(7, true);
+    relief.relieve(7, 0, true);
     assertThat(reclaims).as("a full store does not pause").hasSize(3);
 
     reclaims.getLast().complete(null);
     time.passMillis(60_000);
     assertThat(reclaims).hasSize(3);
+  }
+
+  @Test
+  void pauseEndsWhenHalfOfTheSpaceLeftIsUsed() {
+    QuotaRelief relief = relief();
+    relief.relieve(1, 300, false);
+    time.passMillis(1_000);
+    reclaims.getLast().complete(null);
+
+    relief.relieve(2, 1_000, false);
+    relief.relieve(3, 501, false);
+    assertThat(reclaims).hasSize(1);
+    relief.relieve(3, 500, false);
+    assertThat(reclaims).hasSize(2);
+  }
+
+  private QuotaRelief relief() {
+    return new QuotaRelief(
+        time,
+        () -> {
+          reclaims.add(new CompletableFuture<>());
+          return reclaims.getLast();
+        });
   }
 
   private EngineQuota quota(long bytes) {
