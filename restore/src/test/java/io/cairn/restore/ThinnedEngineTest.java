@@ -117,7 +117,6 @@ final class ThinnedEngineTest {
       engine.commit(List.copyOf(rows));
       long full = engine.size().inUseBytes();
       engine.commit(deletions);
-      long thin = engine.size().inUseBytes();
 
       engine.reclaim();
       engine.barrier();
