@@ -118,7 +118,7 @@ class Application:
 
 
 class Episode:
-    """The steps are `prepare`, `suffer`, `recover` and `review`, so that several clusters can take each at the same time."""
+    """The steps are `prepare`, `suffer`, `recover`, `resume` and `review`, so that several clusters can take each at the same time."""
 
     def __init__(self, c: Cluster, fault: Fault, profiles: list[Profile], agents: dict[str, Agent]) -> None:
         fault.prepare(c)
@@ -209,6 +209,9 @@ class Episode:
         healed = time.monotonic()
         self.c.await_leader()
         time.sleep(max(1, healed + 5.5 - time.monotonic()))  # Node's circuit breakers stay open for five seconds.
+
+    def resume(self) -> None:
+        """A step of its own, so that these requests meet the same load on all clusters, however soon each has recovered."""
         self.is_over.set()
         self.volley("afterwards")
 

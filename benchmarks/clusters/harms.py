@@ -30,7 +30,7 @@ def endure(clusters: Clusters, fault: Fault, crowd: list[Profile], agents: dict[
     harms: dict[str, dict[Harm, str]] = {name: {} for name, _ in clusters}
     with ThreadPoolExecutor(len(users)) as pool:
         episodes = list(pool.map(lambda key: Episode(clusters[key], fault, users[key], agents), users))
-        for step in (Episode.prepare, Episode.suffer, Episode.recover):
+        for step in (Episode.prepare, Episode.suffer, Episode.recover, Episode.resume):
             list(pool.map(step, episodes))
         for (name, _), found in zip(users, pool.map(Episode.review, episodes)):
             harms[name] |= found
