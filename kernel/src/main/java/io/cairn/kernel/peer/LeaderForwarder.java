@@ -131,6 +131,7 @@ public final class LeaderForwarder {
       forwarded.add(again);
       var _ = result.whenComplete((_, _) -> forwarded.remove(again));
       work.locally(result, () -> retry(again));
+      retryWhenDeposed(result, leadership, again);
       return;
     }
 
@@ -163,6 +164,25 @@ public final class LeaderForwarder {
                         take(peerResponse, result, work, () -> {});
                       }
                     }));
+  }
+
+  /** A state machine that is stuck reports no new leader, so this asks consensus. */
+  private void retryWhenDeposed(CompletableFuture<?> result, Leadership own, Runnable again) {
+    if (stopped || !forwarded.contains(again)) {
+      return;
+    }
+    if (!own.equals(context.consensus().status().leadership())) {
+      retry(again);
+      return;
+    }
+    Scheduler.Cancellable check =
+        context
+            .scheduler()
+            .after(
+                context.options().electionMillis() * NANOS_PER_MILLI,
+                lane,
+                () -> retryWhenDeposed(result, own, again));
+    var _ = result.whenComplete((_, _) -> check.cancel());
   }
 
   private static <R> void take(
