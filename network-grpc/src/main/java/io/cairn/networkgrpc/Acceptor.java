@@ -9,10 +9,12 @@ import io.cairn.http2.grpc.GrpcHeaders;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.network.PeerNetwork.Channel;
 import io.cairn.spi.network.PeerNetwork.Refusal;
+import io.grpc.Status;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Accepts streams that other members open, or rejects them with a reason. */
 @OnLane("peer-network")
@@ -44,17 +46,8 @@ final class Acceptor {
    */
   Optional<Inbound> accept(
       Channel channel, Http2Stream stream, List<HeaderField> headers, String address) {
-    Handshake handshake;
-    try {
-      handshake = PeerMethods.handshakeIn(headers, "it sent no handshake");
-    } catch (MalformedInput e) {
-      refuse(stream, address, address, new Rejection(Refusal.UNINTELLIGIBLE, e.reason()));
-      return Optional.empty();
-    }
-    String caller = Long.toHexString(handshake.from());
-    Rejection rejection = handshakeValidator.judge(handshake);
-    if (rejection != null) {
-      refuse(stream, address, caller, rejection);
+    Handshake handshake = admit(stream, headers, address);
+    if (handshake == null) {
       return Optional.empty();
     }
     Peer known = table.find(handshake.from());
@@ -63,7 +56,7 @@ final class Acceptor {
       // The member was removed after its handshake was checked. A second check rejects it.
       return accept(channel, stream, headers, address);
     }
-    refused.remove(caller);
+    refused.remove(Long.toHexString(handshake.from()));
     if (known != null) {
       known.setAdvertisedUrls(handshake.urls());
     }
@@ -74,8 +67,47 @@ final class Acceptor {
       // attempt failed while no stream was registered, the peer would be removed.
       peer.reach(handshake.urls());
     }
-    inbound.open();
+    inbound.open(headers);
     return Optional.of(inbound);
+  }
+
+  /** Gives the stream of a {@link CallBack} to its link, and returns whether the link needs it. */
+  boolean acceptCallBack(
+      Channel channel,
+      io.netty.channel.Channel connection,
+      Http2Stream stream,
+      List<HeaderField> headers,
+      String address) {
+    Handshake handshake = admit(stream, headers, address);
+    if (handshake == null) {
+      return false;
+    }
+    Peer peer = table.find(handshake.from());
+    if (peer != null
+        && !table.isUnknown(peer)
+        && peer.calledBack(channel, connection, stream, handshake)) {
+      return true;
+    }
+    stream.writeTrailers(
+        GrpcHeaders.trailersOnly(Status.UNAVAILABLE.withDescription("the call is not needed")));
+    return false;
+  }
+
+  /** Returns the caller's handshake, or rejects the stream and returns null. */
+  private @Nullable Handshake admit(Http2Stream stream, List<HeaderField> headers, String address) {
+    Handshake handshake;
+    try {
+      handshake = PeerMethods.handshakeIn(headers, "it sent no handshake");
+    } catch (MalformedInput e) {
+      refuse(stream, address, address, new Rejection(Refusal.UNINTELLIGIBLE, e.reason()));
+      return null;
+    }
+    Rejection rejection = handshakeValidator.judge(handshake);
+    if (rejection != null) {
+      refuse(stream, address, Long.toHexString(handshake.from()), rejection);
+      return null;
+    }
+    return handshake;
   }
 
   /** Whether {@code stream} is open and comes from a member in the member list. */

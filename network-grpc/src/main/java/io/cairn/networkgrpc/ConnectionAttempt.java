@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * #established} fails if the deadline passes or the host's address changes.
  */
 @OnLane("peer-network")
-final class ConnectionAttempt implements OutgoingCall.Listener {
+final class ConnectionAttempt implements LinkStream, OutgoingCall.Listener {
   /**
    * The interval between DNS look-ups while a host does not respond. If a look-up takes longer than
    * this interval, the link falls back to the last known addresses.
@@ -60,8 +60,9 @@ final class ConnectionAttempt implements OutgoingCall.Listener {
     this.url = target.url();
     this.addresses = addresses;
     this.address = target.choose(addresses);
-    this.call =
-        environment.dialer().call(url, address, path, List.of(PeerMethods.hello(handshake)), this);
+    List<HeaderField> headers =
+        List.of(PeerMethods.hello(handshake), PeerMethods.OFFERS_TO_CALL_BACK);
+    this.call = environment.dialer().call(url, address, path, headers, this);
     this.deadline = after(TimeUnit.MILLISECONDS.toNanos(timeoutMillis()), this::expired);
     if (url.literal() == null) {
       lookUpLater();
@@ -76,7 +77,8 @@ final class ConnectionAttempt implements OutgoingCall.Listener {
     return address;
   }
 
-  OutgoingCall call() {
+  @Override
+  public OutgoingCall call() {
     return call;
   }
 
@@ -86,11 +88,8 @@ final class ConnectionAttempt implements OutgoingCall.Listener {
     deadline.cancel();
   }
 
-  /**
-   * Aborts the attempt, or closes the stream if it is already established. The link is not
-   * notified.
-   */
-  void close() {
+  @Override
+  public void close() {
     isPending = false;
     deadline.cancel();
     call.close();

@@ -24,7 +24,9 @@ record Frame(Kind kind, long id, Bytes payload) {
     /** Requests a {@link #PONG}. */
     PING(4),
     /** Shows that the other member is running and reading. */
-    PONG(5);
+    PONG(5),
+    /** Asks the member that has opened the stream for a {@link CallBack} on each channel. */
+    CALL_BACK(6);
 
     private static final Kind[] ALL = values();
 
@@ -52,6 +54,7 @@ record Frame(Kind kind, long id, Bytes payload) {
 
   static final Frame PING = new Frame(Kind.PING, 0, Bytes.EMPTY);
   static final Frame PONG = new Frame(Kind.PONG, 0, Bytes.EMPTY);
+  static final Frame CALL_BACK = new Frame(Kind.CALL_BACK, 0, Bytes.EMPTY);
 
   static Frame message(Bytes payload) {
     return new Frame(Kind.MESSAGE, 0, payload);

@@ -32,6 +32,11 @@ final class Inbound implements BatchStream.Receiver {
   private final Http2Stream stream;
   private final BatchStream batches;
   private final Consumer<Inbound> whenBuffering;
+
+  /** The call that this member has made for the stream; null if the other member has called. */
+  private @Nullable OutgoingCall callBack;
+
+  private boolean offersToCallBack;
   private boolean isOpened;
   private boolean isClosed;
   private int inFlight;
@@ -59,8 +64,26 @@ final class Inbound implements BatchStream.Receiver {
     stream.listen(batches);
   }
 
-  /** Sends this member's handshake. The other member can then start sending messages. */
-  void open() {
+  /** Takes over the stream of a {@link CallBack}, on which the handshakes have been exchanged. */
+  static Inbound calledBack(
+      PeerEnvironment environment, Peer peer, Channel channel, OutgoingCall call) {
+    Inbound inbound = new Inbound(environment, peer, channel, call.stream(), _ -> {});
+    inbound.callBack = call;
+    return inbound;
+  }
+
+  /** Asks the member for a {@link CallBack}, and returns whether that was possible. */
+  boolean askToCallBack() {
+    boolean asks = offersToCallBack && !isClosed && stream.isWritable();
+    if (asks) {
+      BatchStream.send(stream, List.of(Frame.CALL_BACK));
+    }
+    return asks;
+  }
+
+  /** Responds with this member's handshake. The other member can then start sending messages. */
+  void open(List<HeaderField> request) {
+    offersToCallBack = PeerMethods.has(request, PeerMethods.OFFERS_TO_CALL_BACK);
     stream.writeHeaders(
         GrpcHeaders.response(PeerMethods.hello(environment.handshakeFor(peer.id()))));
     isOpened = true;
@@ -141,7 +164,7 @@ final class Inbound implements BatchStream.Receiver {
           BatchStream.send(stream, List.of(Frame.PONG));
         }
       }
-      case RESPONSE, FAILURE, PONG ->
+      case RESPONSE, FAILURE, PONG, CALL_BACK ->
           throw new MalformedInput("a " + frame.kind() + " frame arrived without a request");
     }
   }
@@ -201,6 +224,9 @@ final class Inbound implements BatchStream.Receiver {
               environment.between(
                   peer.id(), field("stream-reader-type", channel.name()), field("error", reason)));
       isClosed = true;
+      if (callBack != null) {
+        callBack.close();
+      }
       peer.ended(channel, this);
     }
   }
@@ -223,10 +249,14 @@ final class Inbound implements BatchStream.Receiver {
     if (!isClosed) {
       isClosed = true;
       batches.discard(); // Free the input now: the caller may never read the trailers.
-      stream.writeTrailers(
-          isOpened
-              ? GrpcHeaders.trailers(status, metadata)
-              : GrpcHeaders.trailersOnly(status, metadata));
+      if (callBack != null) {
+        callBack.close();
+      } else {
+        stream.writeTrailers(
+            isOpened
+                ? GrpcHeaders.trailers(status, metadata)
+                : GrpcHeaders.trailersOnly(status, metadata));
+      }
       peer.ended(channel, this);
     }
   }

@@ -4,6 +4,7 @@ package io.cairn.networkgrpc;
 import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.http2.HeaderField;
+import io.cairn.http2.Http2Stream;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.network.PeerNetwork.Channel;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * queued (other channels)
  * </td></tr>
  * <tr><td>connecting</td><td>up</td><td>the member has sent its handshake and is accepted</td></tr>
+ * <tr><td>idle, connecting, pausing</td><td>up</td><td>the member has called back</td></tr>
  * <tr><td>connecting, up</td><td>pausing</td><td>the stream ended, or the member was silent for too
  * long</td></tr>
  * <tr><td>pausing</td><td>idle</td><td>the pause is over, the address changed, or the member has
@@ -56,7 +58,10 @@ final class Link {
   private final DialSchedule schedule;
   private final ExitEvidence exit = new ExitEvidence();
   private State state = State.IDLE;
-  private @Nullable ConnectionAttempt current;
+  private @Nullable LinkStream current;
+
+  /** The member's own stream, if it was open when the latest attempt began. */
+  private @Nullable Inbound heardOn;
 
   /**
    * The URL whose host name is being resolved for the next connection attempt; null if no look-up
@@ -147,15 +152,16 @@ final class Link {
     if (state == State.CLOSED || !schedule.list(addresses)) {
       return;
     }
-    ConnectionAttempt connectionAttempt = current;
     if (lookingUp != null && !addresses.contains(lookingUp)) {
       lookingUp = null;
       state = State.IDLE;
     }
-    if (connectionAttempt == null) {
+    if (current == null) {
       skipBackoff();
-    } else if (state == State.CONNECTING && !addresses.contains(connectionAttempt.url())) {
-      failed(connectionAttempt, "the member's address has changed", null);
+    } else if (state == State.CONNECTING
+        && current instanceof ConnectionAttempt attempt
+        && !addresses.contains(attempt.url())) {
+      failed(attempt, "the member's address has changed", null);
       skipBackoff();
     }
   }
@@ -219,6 +225,7 @@ final class Link {
   }
 
   private void connect(DialSchedule.Target target, List<InetSocketAddress> found) {
+    heardOn = peer.findInbound();
     try {
       current =
           new ConnectionAttempt(
@@ -235,24 +242,24 @@ final class Link {
 
   /** Sends queued frames while the stream is writable. */
   private void drain() {
-    ConnectionAttempt connectionAttempt = current;
+    LinkStream stream = current;
     if (state == State.IDLE) {
       connect();
-    } else if (state == State.UP && connectionAttempt != null) {
-      while (connectionAttempt.call().isWritable()) {
+    } else if (state == State.UP && stream != null) {
+      while (stream.call().isWritable()) {
         List<Frame> frameBatch = outbox.take(FrameBatch.BYTES_MAX);
         if (frameBatch.isEmpty()) {
           break;
         }
         peer.metrics().sentBytes.add(FrameBatch.sizeOf(frameBatch));
-        connectionAttempt.call().send(frameBatch);
+        stream.call().send(frameBatch);
       }
     }
   }
 
   /** Called when the stream accepts more frames. */
-  void ready(ConnectionAttempt connectionAttempt) {
-    if (connectionAttempt == current) {
+  void ready(LinkStream stream) {
+    if (stream.equals(current)) {
       drain();
     }
   }
@@ -277,11 +284,33 @@ final class Link {
       return;
     }
     connectionAttempt.established();
-    schedule.succeeded();
     exit.responded(connectionAttempt.address());
+    peer.reached();
+    up(connectionAttempt, handshake);
+  }
+
+  /** Uses the stream of the member's {@link CallBack}, unless the link needs none. */
+  boolean adopt(io.netty.channel.Channel connection, Http2Stream stream, Handshake handshake) {
+    if (state == State.UP || state == State.CLOSED) {
+      return false;
+    }
+    if (current != null) {
+      current.close();
+    }
+    lookingUp = null;
+    cancelTimers();
+    outbox.open();
+    AdoptedStream adopted = new AdoptedStream(this, environment, peer.id(), connection, stream);
+    current = adopted;
+    up(adopted, handshake);
+    return true;
+  }
+
+  private void up(LinkStream stream, Handshake handshake) {
+    schedule.succeeded();
     state = State.UP;
     if (isEager()) {
-      pinger = new Pinger(environment, peer, connectionAttempt.call());
+      pinger = new Pinger(environment, peer, stream.call());
     }
     environment
         .log()
@@ -293,8 +322,8 @@ final class Link {
   }
 
   /** Called when a response has arrived. */
-  void onFrame(ConnectionAttempt connectionAttempt, Bytes batch) {
-    if (connectionAttempt != current) {
+  void onFrame(LinkStream stream, Bytes batch) {
+    if (!stream.equals(current)) {
       return;
     }
     try {
@@ -308,21 +337,28 @@ final class Link {
               pinger.onResponse();
             }
           }
+          case CALL_BACK -> {
+            if (stream.equals(current) && stream instanceof ConnectionAttempt dialled) {
+              peer.callBack(dialled.url(), dialled.address());
+            }
+          }
           case MESSAGE, REQUEST, PING ->
               throw new MalformedInput(
                   "unexpected " + frame.kind() + " frame on a response stream");
         }
       }
     } catch (MalformedInput e) {
-      failed(connectionAttempt, e.reason(), null);
+      failed(stream, e.reason(), null);
+    } catch (IOException e) {
+      failed(stream, "cannot call back: " + e.getMessage(), null);
     }
   }
 
   /** Ends the current attempt or stream, if there is one. */
   void giveUp(String reason) {
-    ConnectionAttempt connectionAttempt = current;
-    if (connectionAttempt != null) {
-      failed(connectionAttempt, reason, null);
+    LinkStream stream = current;
+    if (stream != null) {
+      failed(stream, reason, null);
     }
   }
 
@@ -333,6 +369,9 @@ final class Link {
     }
     boolean wasUp = state == State.UP;
     boolean wasStable = peer.connectedNanos() >= STABLE_NANOS;
+    if (attempt.call().isUnreachable() && heardOn != null) {
+      peer.unreachable(heardOn, reason);
+    }
     failed(attempt, reason, rejection);
     if (!isEager()) {
       return;
@@ -347,14 +386,14 @@ final class Link {
   }
 
   /** Called when an attempt has failed, or must be ended. */
-  void failed(ConnectionAttempt connectionAttempt, String reason, @Nullable Rejection rejection) {
-    if (connectionAttempt != current) {
+  void failed(LinkStream stream, String reason, @Nullable Rejection rejection) {
+    if (!stream.equals(current)) {
       return;
     }
     boolean wasUp = state == State.UP;
     current = null;
     cancelTimers();
-    connectionAttempt.close();
+    stream.close();
     if (wasUp) {
       environment
           .log()
@@ -391,11 +430,11 @@ final class Link {
     lookingUp = null;
     cancelTimers();
     outbox.close();
-    ConnectionAttempt connectionAttempt = current;
+    LinkStream stream = current;
     current = null;
-    if (connectionAttempt != null) {
-      connectionAttempt.call().finish();
-      connectionAttempt.close();
+    if (stream != null) {
+      stream.call().finish();
+      stream.close();
     }
   }
 

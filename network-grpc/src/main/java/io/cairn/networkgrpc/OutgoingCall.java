@@ -41,19 +41,20 @@ final class OutgoingCall {
 
   private final NetworkLoop loop;
   private final PeerNetworkOptions options;
-  private final HeaderBlock request;
+  private final HeaderBlock ownHeaders;
   private final Listener listener;
   private @Nullable Channel connection;
   private @Nullable Http2Stream stream;
   private boolean hasHandshake;
   private boolean isClosed;
   private boolean isRefused;
+  private boolean isUnreachable;
 
   OutgoingCall(
-      NetworkLoop loop, PeerNetworkOptions options, HeaderBlock request, Listener listener) {
+      NetworkLoop loop, PeerNetworkOptions options, HeaderBlock ownHeaders, Listener listener) {
     this.loop = loop;
     this.options = options;
-    this.request = request;
+    this.ownHeaders = ownHeaders;
     this.listener = listener;
   }
 
@@ -83,6 +84,24 @@ final class OutgoingCall {
         });
   }
 
+  /** Takes over a stream that the other member has opened as a {@link CallBack}. */
+  void adopt(Channel accepted, Http2Stream opened) {
+    connection = accepted;
+    stream = opened;
+    hasHandshake = true;
+    opened.listen(new BatchStream(opened, options, new Events()));
+    opened.writeHeaders(ownHeaders);
+  }
+
+  /** Returns the stream, which exists from the first {@link Listener#writable} callback on. */
+  Http2Stream stream() {
+    return Objects.requireNonNull(stream);
+  }
+
+  boolean isClosed() {
+    return isClosed;
+  }
+
   /** Returns whether the stream is open and its send queue is short enough for another batch. */
   boolean isWritable() {
     return stream != null && stream.isWritable();
@@ -90,7 +109,7 @@ final class OutgoingCall {
 
   /** Sends a batch. Use this method only after the first {@link Listener#writable} callback. */
   void send(List<Frame> frames) {
-    BatchStream.send(Objects.requireNonNull(stream), frames);
+    BatchStream.send(stream(), frames);
   }
 
   /** Half-closes the stream: no further batch follows. */
@@ -129,7 +148,13 @@ final class OutgoingCall {
     return isRefused;
   }
 
+  /** Whether the call has ended because no connection could be made. */
+  boolean isUnreachable() {
+    return isUnreachable;
+  }
+
   private void failToConnect(Throwable cause) {
+    isUnreachable = true;
     isRefused = cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException);
     end(Objects.requireNonNullElse(cause.getMessage(), cause.toString()), null);
   }
@@ -139,7 +164,7 @@ final class OutgoingCall {
     public void connected(Http2Stream opened) {
       stream = opened;
       opened.listen(new BatchStream(opened, options, this));
-      opened.writeHeaders(request);
+      opened.writeHeaders(ownHeaders);
       writable();
     }
 

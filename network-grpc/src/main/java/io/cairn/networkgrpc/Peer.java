@@ -3,11 +3,14 @@ package io.cairn.networkgrpc;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.http2.Http2Stream;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.network.PeerNetwork.Channel;
 import io.cairn.spi.network.PeerNetwork.Refusal;
 import io.cairn.spi.store.Bytes;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -29,6 +32,7 @@ final class Peer {
   private final Map<Channel, Link> links = new EnumMap<>(Channel.class);
   private final PendingRequests pendingRequests;
   private final Map<Channel, Inbound> inbounds = new EnumMap<>(Channel.class);
+  private final Map<Channel, CallBack> callBacks = new EnumMap<>(Channel.class);
   private final Consumer<Peer> whenUnheard;
   private final PeerMetrics metrics = new PeerMetrics();
   private @Nullable MemberIncarnation memberIncarnation;
@@ -46,6 +50,9 @@ final class Peer {
 
   /** Whether the member has sent anything since the last call to {@link #takeHeard}. */
   private boolean isHeard;
+
+  /** Why the member was asked to call back; null if it was not, or a dial has since succeeded. */
+  private @Nullable String unreachable;
 
   private boolean hasLoggedInactive;
   private @Nullable Rejection rejection;
@@ -202,6 +209,56 @@ final class Peer {
         : new Rejection(
             Refusal.UNWELCOME,
             "member %x is running elsewhere, so this data directory is a copy".formatted(id));
+  }
+
+  /** Returns the member's consensus stream, if it has one. */
+  @Nullable Inbound findInbound() {
+    return inbounds.get(Channel.CONSENSUS);
+  }
+
+  /** Called when a dial has failed, although {@code inbound} was open when it began. */
+  void unreachable(Inbound inbound, String reason) {
+    if (inbound.askToCallBack()) {
+      unreachable = reason;
+    }
+  }
+
+  /** Called when a dial has succeeded. */
+  void reached() {
+    unreachable = null;
+  }
+
+  /** Offers the stream of the member's {@link CallBack} to a link, if this member has asked. */
+  boolean calledBack(
+      Channel channel,
+      io.netty.channel.Channel connection,
+      Http2Stream stream,
+      Handshake handshake) {
+    String reason = unreachable;
+    if (reason == null || !link(channel).adopt(connection, stream, handshake)) {
+      return false;
+    }
+    if (channel == Channel.CONSENSUS) {
+      environment
+          .log()
+          .warn(
+              "could not connect to a remote peer, which has called back instead",
+              environment.between(
+                  id,
+                  field("error", reason),
+                  field("remedy", "Check that member's peer URL, and the firewalls on the way.")));
+    }
+    return true;
+  }
+
+  /** Calls the member on each channel that has no such call, because it cannot connect. */
+  void callBack(PeerUrl url, InetSocketAddress address) throws IOException {
+    callBacks.values().removeIf(CallBack::isClosed);
+    for (Channel channel : Channel.values()) {
+      if (!callBacks.containsKey(channel)) {
+        callBacks.put(channel, new CallBack(environment, this, channel, url, address));
+      }
+    }
   }
 
   /** Called when the member has responded to a ping. */
@@ -365,6 +422,7 @@ final class Peer {
 
   /** Closes all links to a member that does not respond. */
   void silent(String reason) {
+    callBacks.values().forEach(CallBack::close);
     for (Link link : links.values()) {
       link.giveUp(reason);
     }
@@ -377,6 +435,7 @@ final class Peer {
     for (Link link : links.values()) {
       link.close();
     }
+    callBacks.values().forEach(CallBack::close);
     connectedSince = null;
     pendingRequests.failAll(reason);
     List<Inbound> open = inbounds();

@@ -136,6 +136,9 @@ final class PeerListener {
     /** The accepted streams that may still be open. */
     private final List<Inbound> streams = new ArrayList<>();
 
+    /** The stream on which a member has called back. */
+    private @Nullable Http2Stream callBack;
+
     private @Nullable Future<?> idleCheck;
 
     Calls(Channel connection) {
@@ -149,14 +152,18 @@ final class PeerListener {
     /** Whether the connection carries a stream from a member in the member list. */
     boolean isOfMember() {
       Acceptor present = acceptor;
-      return present != null && streams.stream().anyMatch(present::isOfMember);
+      return carriesLink() || (present != null && streams.stream().anyMatch(present::isOfMember));
+    }
+
+    private boolean carriesLink() {
+      return callBack != null && !callBack.isClosed();
     }
 
     /** Creates the HTTP/2 handler, once the connection is known to speak HTTP/2. */
     Http2Handler begin() {
       Runnable check =
           () -> {
-            if (streams.stream().allMatch(Inbound::isClosed)) {
+            if (!carriesLink() && streams.stream().allMatch(Inbound::isClosed)) {
               var _ = connection.close();
             }
           };
@@ -178,6 +185,10 @@ final class PeerListener {
       } else if (present == null) {
         stream.writeTrailers(
             GrpcHeaders.trailersOnly(Status.UNAVAILABLE.withDescription("the member is starting")));
+      } else if (channel != null && PeerMethods.has(headers, PeerMethods.CALLS_BACK)) {
+        if (present.acceptCallBack(channel, connection, stream, headers, address)) {
+          callBack = stream;
+        }
       } else if (channel != null) {
         streams.removeIf(Inbound::isClosed);
         present.accept(channel, stream, headers, address).ifPresent(streams::add);

@@ -35,6 +35,12 @@ final class PeerMethods {
   static final Http2Options HTTP2 =
       new Http2Options(8, BatchStream.WINDOW_BYTES, 5_000, 10_000, 5_000);
 
+  /** Says that the caller understands {@link Frame#CALL_BACK}. */
+  static final HeaderField OFFERS_TO_CALL_BACK = new HeaderField("cairn-call-back", "offered");
+
+  /** Marks the stream of a {@link CallBack}. */
+  static final HeaderField CALLS_BACK = new HeaderField("cairn-call-back", "made");
+
   /** The header that carries the handshake, in both the request and the response. */
   private static final String HELLO = "cairn-hello-bin";
 
@@ -55,6 +61,11 @@ final class PeerMethods {
         .filter(channel -> of(channel).equals(path))
         .findAny()
         .orElse(null);
+  }
+
+  /** Whether {@code headers} contain {@code field}. */
+  static boolean has(List<HeaderField> headers, HeaderField field) {
+    return field.value().equals(HeaderField.find(headers, field.name()));
   }
 
   /** Encodes {@code handshake} as a header. */

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.networkgrpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.environment.FreePorts;
+import io.cairn.networkgrpc.HostilePeerTest.RawClient;
+import io.cairn.spi.network.PeerNetwork.Channel;
+import io.cairn.spi.store.Bytes;
+import io.grpc.Metadata;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** Tests a member that can connect to others, but that nobody can connect to. */
+final class CallBackTest {
+  private static final String CALLED_BACK = "has called back instead";
+
+  /** Starts member 2, which listens nowhere, and introduces it to {@code open}. */
+  private static TestMember startHidden(long boot, TestMember open) {
+    TestMember hidden = new TestMember(2, boot);
+    hidden.network.respond((_, request) -> CompletableFuture.completedFuture(request));
+    hidden.network.start(hidden.self);
+    open.reach(hidden);
+    hidden.reach(open);
+    return hidden;
+  }
+
+  @Test
+  void everyChannelReachesIt() throws Exception {
+    try (TestMember open = new TestMember(1, 1).start();
+        TestMember hidden = startHidden(1, open)) {
+      open.events.awaitCount("stream-writer-type", Channel.values().length);
+
+      for (Channel channel : Channel.values()) {
+        open.send(hidden, channel, "in");
+        hidden.events.await(channel + " 1 in");
+        hidden.send(open, channel, "out");
+        open.events.await(channel + " 2 out");
+      }
+      assertThat(open.network.request(2, Bytes.utf8("echo"), TimeUnit.MINUTES.toNanos(1)))
+          .succeedsWithin(Duration.ofMinutes(1))
+          .isEqualTo(Bytes.utf8("echo"));
+      assertThat(open.network.connectedNanos(2)).isNotNegative();
+      assertThat(open.events.count(CALLED_BACK)).isOne();
+    }
+  }
+
+  @Test
+  void itReceivesMoreThanOneWindow() throws Exception {
+    try (TestMember open = new TestMember(1, 1).start();
+        TestMember hidden = startHidden(1, open)) {
+      open.events.awaitCount("stream-writer-type", Channel.values().length);
+      String megabyte = "x".repeat(1_000_000);
+
+      for (int i = 1; i <= 3 * BatchStream.WINDOW_BYTES / megabyte.length(); i++) {
+        open.send(hidden, Channel.SNAPSHOT, megabyte);
+        hidden.events.awaitCount("SNAPSHOT 1 1000000 bytes", i);
+      }
+
+      assertThat(open.events.count("lost TCP streaming connection")).isZero();
+    }
+  }
+
+  /** A member of R6 makes no offer, and would take the request for a malformed frame. */
+  @Test
+  void memberThatMakesNoOfferIsNotAskedAndCannotTakeOverTheLink() throws Exception {
+    try (TestMember open = new TestMember(1, 1).start();
+        RawClient caller = new RawClient(open)) {
+      caller.call(caller.greeting(2));
+      caller.events.await("greeted");
+      open.network.reach(2, List.of("http://127.0.0.1:" + FreePorts.next()));
+      open.events.awaitPart("peer became inactive");
+      Metadata unasked = caller.greeting(2);
+      unasked.put(Metadata.Key.of("cairn-call-back", Metadata.ASCII_STRING_MARSHALLER), "made");
+
+      caller.call(unasked);
+
+      caller.events.await("closed UNAVAILABLE the call is not needed");
+    }
+  }
+
+  @Test
+  void itCallsBackAfterItsRestart() throws Exception {
+    try (TestMember open = new TestMember(1, 1).start()) {
+      try (TestMember _ = startHidden(1, open)) {
+        open.events.awaitPart(CALLED_BACK);
+      }
+      try (TestMember hidden = startHidden(2, open)) {
+        open.events.awaitCount(CALLED_BACK, 2);
+
+        open.send(hidden, Channel.CONSENSUS, "again");
+
+        hidden.events.await("CONSENSUS 1 again");
+        assertThat(open.events.startingWith("connected")).contains("connected 2 102 2");
+      }
+    }
+  }
+
+  @Test
+  void itCallsBackAfterTheOtherHasRestarted() throws Exception {
+    TestMember first = new TestMember(1, 1).start();
+    try (TestMember hidden = startHidden(1, first)) {
+      try (first) {
+        first.events.awaitPart(CALLED_BACK);
+      }
+      try (TestMember second = new TestMember(1, 2).startAt(first.address())) {
+        second.reach(hidden);
+        second.events.awaitPart(CALLED_BACK);
+
+        second.send(hidden, Channel.CONSENSUS, "again");
+
+        hidden.events.await("CONSENSUS 1 again");
+        assertThat(hidden.events.startingWith("connected")).contains("connected 1 101 2");
+      }
+    }
+  }
+}
