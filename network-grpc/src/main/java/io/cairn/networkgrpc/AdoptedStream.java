@@ -14,15 +14,17 @@ import org.jspecify.annotations.Nullable;
 @OnLane("peer-network")
 final class AdoptedStream implements LinkStream, OutgoingCall.Listener {
   private final Link link;
+  private final NetworkLoop loop;
   private final OutgoingCall call;
 
   /** Responds to {@code member} with this member's handshake. */
   AdoptedStream(
       Link link, PeerEnvironment environment, long member, Channel connection, Http2Stream stream) {
     this.link = link;
+    this.loop = environment.loop();
     this.call =
         new OutgoingCall(
-            environment.loop(),
+            loop,
             environment.options(),
             GrpcHeaders.response(PeerMethods.hello(environment.handshakeFor(member))),
             this);
@@ -46,12 +48,12 @@ final class AdoptedStream implements LinkStream, OutgoingCall.Listener {
 
   @Override
   public void received(Bytes batch) {
-    link.onFrame(this, batch);
+    loop.run(() -> link.onFrame(this, batch));
   }
 
   @Override
   public void writable() {
-    link.ready(this);
+    loop.run(() -> link.ready(this));
   }
 
   @Override
