@@ -4,7 +4,8 @@
 # The store has no passwords and no TLS, so its ports are published on localhost only.
 
 x-member: &member
-  build: .
+  image: cairn:local
+  pull_policy: never
   read_only: true
   restart: unless-stopped
   stop_grace_period: 30s
@@ -24,6 +25,8 @@ x-cluster: &cluster
 services:
   m1:
     <<: *member
+    # Only one service builds the image. Without BuildKit, each would run Maven.
+    build: .
     environment:
       <<: *cluster
       ETCD_NAME: m1
