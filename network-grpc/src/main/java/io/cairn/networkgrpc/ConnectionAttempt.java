@@ -106,7 +106,14 @@ final class ConnectionAttempt implements LinkStream, OutgoingCall.Listener {
   }
 
   private void expired() {
-    link.failed(this, "the handshake timed out", null);
+    // Without TLS, this deadline races that of the connection.
+    if (call.isConnecting()) {
+      String reason = "connection timed out: " + address;
+      link.unreachable(reason);
+      link.failed(this, reason, null);
+    } else {
+      link.failed(this, "the handshake timed out", null);
+    }
   }
 
   /**

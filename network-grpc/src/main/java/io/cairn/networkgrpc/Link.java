@@ -369,8 +369,8 @@ final class Link {
     }
     boolean wasUp = state == State.UP;
     boolean wasStable = peer.connectedNanos() >= STABLE_NANOS;
-    if (attempt.call().isUnreachable() && heardOn != null) {
-      peer.unreachable(heardOn, reason);
+    if (attempt.call().isUnreachable()) {
+      unreachable(reason);
     }
     failed(attempt, reason, rejection);
     if (!isEager()) {
@@ -382,6 +382,13 @@ final class Link {
       skipBackoff(); // The next attempt shows whether the member has exited.
     } else if (!wasUp && exit.failed(attempt.address(), attempt.call().isRefused())) {
       peer.gone();
+    }
+  }
+
+  /** Called when the current attempt has made no connection. */
+  void unreachable(String reason) {
+    if (heardOn != null) {
+      peer.unreachable(heardOn, reason);
     }
   }
 

@@ -98,6 +98,11 @@ final class OutgoingCall {
     return Objects.requireNonNull(stream);
   }
 
+  /** Whether the other host has not yet accepted the connection. */
+  boolean isConnecting() {
+    return connection != null && !connection.isActive();
+  }
+
   boolean isClosed() {
     return isClosed;
   }

@@ -5,14 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.environment.FreePorts;
 import io.cairn.networkgrpc.HostilePeerTest.RawClient;
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.network.PeerNetwork.Channel;
 import io.cairn.spi.store.Bytes;
 import io.grpc.Metadata;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Tests a member that can connect to others, but that nobody can connect to. */
 final class CallBackTest {
@@ -79,6 +86,39 @@ final class CallBackTest {
       caller.call(unasked);
 
       caller.events.await("closed UNAVAILABLE the call is not needed");
+    }
+  }
+
+  /** The attempt's own deadline comes first here, because only its timers are hastened. */
+  @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "Linux drops what exceeds a socket's backlog")
+  void itIsAskedIfItsPortDropsPackets() throws Exception {
+    var patient = new PeerNetworkOptions(List.of(), null, 1 << 20, 1 << 22, 2000, 600_000, 256);
+    var self = new PeerIdentity(TestMember.CLUSTER, 1, 101, 1);
+    try (RealTime time = new RealTime();
+        ServerSocket full = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        Socket _ = new Socket(full.getInetAddress(), full.getLocalPort());
+        Socket _ = new Socket(full.getInetAddress(), full.getLocalPort());
+        TestMember open = new TestMember(self, patient, new Hastened(time)).start();
+        TestMember hidden = new TestMember(2, 1)) {
+      hidden.network.start(hidden.self);
+      hidden.reach(open);
+
+      open.network.reach(2, List.of("http://127.0.0.1:" + full.getLocalPort()));
+
+      open.events.awaitPart(CALLED_BACK);
+    }
+  }
+
+  private record Hastened(Scheduler time) implements Scheduler {
+    @Override
+    public Lane lane(String name) {
+      return time.lane(name);
+    }
+
+    @Override
+    public Cancellable after(long delayNanos, Lane lane, Runnable task) {
+      return time.after(delayNanos / 1000, lane, task);
     }
   }
 
