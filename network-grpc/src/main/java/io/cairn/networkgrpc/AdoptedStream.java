@@ -58,6 +58,6 @@ final class AdoptedStream implements LinkStream, OutgoingCall.Listener {
 
   @Override
   public void ended(String reason, @Nullable Rejection rejection) {
-    link.failed(this, reason, rejection);
+    link.ended(this, reason, rejection);
   }
 }

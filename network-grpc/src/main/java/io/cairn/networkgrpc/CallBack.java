@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.networkgrpc;
 
+import static io.cairn.spi.environment.EventLog.field;
+
 import io.cairn.http2.HeaderField;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.network.PeerNetwork.Channel;
@@ -58,12 +60,28 @@ final class CallBack implements OutgoingCall.Listener {
             channel,
             Inbound.calledBack(environment, peer, channel, call),
             MemberIncarnation.of(handshake));
+        if (channel == Channel.CONSENSUS) {
+          warn();
+        }
         return;
       }
     } catch (MalformedInput _) {
       // This member's own link goes to the same address, and reports what is wrong there.
     }
     close();
+  }
+
+  private void warn() {
+    environment
+        .log()
+        .warn(
+            "a remote peer could not connect to this member, which has called back instead",
+            environment.between(
+                peer.id(),
+                field(
+                    "advertise-peer-urls",
+                    String.join(",", environment.options().advertisedUrls())),
+                field("remedy", "Check this member's peer URL, and the firewalls on the way.")));
   }
 
   @Override

@@ -26,6 +26,12 @@ final class ConnectionAttempt implements LinkStream, OutgoingCall.Listener {
    */
   static final long LOOK_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+  /**
+   * A host accepts a connection in one round trip, however busy its member is. A tenth of the
+   * timeout is two heartbeats by default.
+   */
+  private static final int WAITS_PER_TIMEOUT = 10;
+
   private final Link link;
   private final PeerEnvironment environment;
   private final PeerUrl url;
@@ -64,6 +70,7 @@ final class ConnectionAttempt implements LinkStream, OutgoingCall.Listener {
         List.of(PeerMethods.hello(handshake), PeerMethods.OFFERS_TO_CALL_BACK);
     this.call = environment.dialer().call(url, address, path, headers, this);
     this.deadline = after(TimeUnit.MILLISECONDS.toNanos(timeoutMillis()), this::expired);
+    reportIfOverdue(environment.options().silenceMillis() / WAITS_PER_TIMEOUT);
     if (url.literal() == null) {
       lookUpLater();
     }
@@ -106,14 +113,20 @@ final class ConnectionAttempt implements LinkStream, OutgoingCall.Listener {
   }
 
   private void expired() {
-    // Without TLS, this deadline races that of the connection.
-    if (call.isConnecting()) {
-      String reason = "connection timed out: " + address;
-      link.unreachable(reason);
-      link.failed(this, reason, null);
-    } else {
-      link.failed(this, "the handshake timed out", null);
-    }
+    link.failed(
+        this,
+        call.isConnecting() ? "connection timed out: " + address : "the handshake timed out",
+        null);
+  }
+
+  private void reportIfOverdue(long millis) {
+    Runnable check =
+        () -> {
+          if (call.isConnecting()) {
+            link.unreachable(address + " has accepted no connection within " + millis + " ms");
+          }
+        };
+    var _ = after(TimeUnit.MILLISECONDS.toNanos(millis), check);
   }
 
   /**

@@ -15,6 +15,7 @@ final class DialSchedule {
   private static final long PAUSE_MILLIS_MIN = 100;
   private static final long PAUSE_MILLIS_MAX = 1000;
   private static final int DOUBLINGS_MAX = 4;
+  private static final int URGENT_DOUBLINGS_MAX = 1;
 
   /**
    * The destination of one attempt.
@@ -89,9 +90,12 @@ final class DialSchedule {
    * Records a failed attempt, and returns the delay before the next attempt in nanoseconds. The
    * delay doubles with each failure. Random jitter shortens it by up to half, so that members do
    * not reconnect at the same time.
+   *
+   * @param isUrgent whether the member cannot end the pause by connecting to this one
    */
-  long failed() {
-    long millis = Math.min(PAUSE_MILLIS_MAX, PAUSE_MILLIS_MIN << Math.min(failures, DOUBLINGS_MAX));
+  long failed(boolean isUrgent) {
+    int doublings = Math.min(failures, isUrgent ? URGENT_DOUBLINGS_MAX : DOUBLINGS_MAX);
+    long millis = Math.min(PAUSE_MILLIS_MAX, PAUSE_MILLIS_MIN << doublings);
     failures++;
     return TimeUnit.MILLISECONDS.toNanos(millis / 2 + rng.below((int) millis / 2));
   }

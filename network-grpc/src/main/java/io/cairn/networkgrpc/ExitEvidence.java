@@ -18,16 +18,25 @@ final class ExitEvidence {
   private static final int CLOSED_ATTEMPTS = 3;
 
   private @Nullable InetSocketAddress working;
+  private boolean hasCalledBack;
   private int closedAttempts;
 
   /** Records a handshake or a rejection, which only a running member sends. */
   void responded(InetSocketAddress address) {
     working = address;
+    hasCalledBack = false;
+    closedAttempts = 0;
+  }
+
+  /** Records a {@link CallBack}. It does not show which address works, so all of them count. */
+  void calledBack() {
+    hasCalledBack = true;
     closedAttempts = 0;
   }
 
   /** Records an attempt without a response, and returns whether the process counts as exited. */
   boolean failed(InetSocketAddress address, boolean isRefused) {
-    return address.equals(working) && (isRefused || ++closedAttempts >= CLOSED_ATTEMPTS);
+    return (hasCalledBack || address.equals(working))
+        && (isRefused || ++closedAttempts >= CLOSED_ATTEMPTS);
   }
 }

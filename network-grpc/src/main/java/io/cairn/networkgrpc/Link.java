@@ -60,9 +60,6 @@ final class Link {
   private State state = State.IDLE;
   private @Nullable LinkStream current;
 
-  /** The member's own stream, if it was open when the latest attempt began. */
-  private @Nullable Inbound heardOn;
-
   /**
    * The URL whose host name is being resolved for the next connection attempt; null if no look-up
    * is in progress.
@@ -189,6 +186,20 @@ final class Link {
     }
   }
 
+  /**
+   * Dials at once, because the member has just connected to this one. An attempt that the host has
+   * not accepted begins again: it may date from before the member's start, or from a partition.
+   */
+  void dialNow() {
+    if (current instanceof ConnectionAttempt attempt && attempt.call().isConnecting()) {
+      attempt.close();
+      current = null;
+      schedule.rewind();
+      state = State.IDLE;
+    }
+    skipBackoff();
+  }
+
   private void resume() {
     cancelTimers();
     state = State.IDLE;
@@ -225,7 +236,6 @@ final class Link {
   }
 
   private void connect(DialSchedule.Target target, List<InetSocketAddress> found) {
-    heardOn = peer.findInbound();
     try {
       current =
           new ConnectionAttempt(
@@ -236,7 +246,11 @@ final class Link {
               PeerMethods.of(channel),
               environment.handshakeFor(peer.id()));
     } catch (IllegalArgumentException | IOException e) {
-      pause("cannot connect to '" + target.url().host() + "': " + e.getMessage(), null);
+      String reason = "cannot connect to '" + target.url().host() + "': " + e.getMessage();
+      if (found.isEmpty()) {
+        unreachable(reason);
+      }
+      pause(reason, null);
     }
   }
 
@@ -302,6 +316,7 @@ final class Link {
     outbox.open();
     AdoptedStream adopted = new AdoptedStream(this, environment, peer.id(), connection, stream);
     current = adopted;
+    exit.calledBack();
     up(adopted, handshake);
     return true;
   }
@@ -363,33 +378,33 @@ final class Link {
   }
 
   /** Called when the other side or the system has ended an attempt or a stream. */
-  void ended(ConnectionAttempt attempt, String reason, @Nullable Rejection rejection) {
-    if (attempt != current) {
+  void ended(LinkStream stream, String reason, @Nullable Rejection rejection) {
+    if (!stream.equals(current)) {
       return;
     }
     boolean wasUp = state == State.UP;
     boolean wasStable = peer.connectedNanos() >= STABLE_NANOS;
-    if (attempt.call().isUnreachable()) {
+    if (stream.call().isUnreachable()) {
       unreachable(reason);
     }
-    failed(attempt, reason, rejection);
+    failed(stream, reason, rejection);
     if (!isEager()) {
       return;
     }
-    if (rejection != null) {
-      exit.responded(attempt.address());
-    } else if (wasStable) {
+    if (rejection == null && wasStable) {
       skipBackoff(); // The next attempt shows whether the member has exited.
-    } else if (!wasUp && exit.failed(attempt.address(), attempt.call().isRefused())) {
-      peer.gone();
+    } else if (stream instanceof ConnectionAttempt attempt) {
+      if (rejection != null) {
+        exit.responded(attempt.address());
+      } else if (!wasUp && exit.failed(attempt.address(), attempt.call().isRefused())) {
+        peer.gone();
+      }
     }
   }
 
-  /** Called when the current attempt has made no connection. */
+  /** Called when the host is unknown, refuses the current attempt, or is slow to accept it. */
   void unreachable(String reason) {
-    if (heardOn != null) {
-      peer.unreachable(heardOn, reason);
-    }
+    peer.unreachable(reason);
   }
 
   /** Called when an attempt has failed, or must be ended. */
@@ -415,8 +430,8 @@ final class Link {
   private void pause(String reason, @Nullable Rejection rejection) {
     state = State.PAUSING;
     outbox.close();
-    pauseTimer =
-        environment.scheduler().after(schedule.failed(), environment.loop(), this::pauseOver);
+    long nanos = schedule.failed(peer.needsCallBack());
+    pauseTimer = environment.scheduler().after(nanos, environment.loop(), this::pauseOver);
     // This call must come last, because it notifies the network's watcher, which may close this
     // link.
     peer.linkDown(channel, reason, rejection);

@@ -211,14 +211,10 @@ final class Peer {
             "member %x is running elsewhere, so this data directory is a copy".formatted(id));
   }
 
-  /** Returns the member's consensus stream, if it has one. */
-  @Nullable Inbound findInbound() {
-    return inbounds.get(Channel.CONSENSUS);
-  }
-
-  /** Called when a dial has failed, although {@code inbound} was open when it began. */
-  void unreachable(Inbound inbound, String reason) {
-    if (inbound.askToCallBack()) {
+  /** Asks the member to call back, if its own consensus stream is open. */
+  void unreachable(String reason) {
+    Inbound inbound = inbounds.get(Channel.CONSENSUS);
+    if (inbound != null && inbound.askToCallBack()) {
       unreachable = reason;
     }
   }
@@ -261,6 +257,11 @@ final class Peer {
     }
   }
 
+  /** Whether the member has ever asked this one to call back. */
+  boolean needsCallBack() {
+    return !callBacks.isEmpty();
+  }
+
   /** Called when the member has responded to a ping. */
   void onPong() {
     pongsSinceRival++;
@@ -272,9 +273,7 @@ final class Peer {
     var _ = meet(caller, null);
     isAccepting = false;
     replaceInbound(channel, inbound);
-    for (Link link : links.values()) {
-      link.skipBackoff();
-    }
+    links.values().forEach(channel == Channel.CONSENSUS ? Link::dialNow : Link::skipBackoff);
   }
 
   /**

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.networkgrpc;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.environment.FreePorts;
@@ -10,6 +11,7 @@ import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.network.PeerNetwork.Channel;
 import io.cairn.spi.store.Bytes;
 import io.grpc.Metadata;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -89,28 +92,32 @@ final class CallBackTest {
     }
   }
 
-  /** The attempt's own deadline comes first here, because only its timers are hastened. */
+  /** The attempt that is in progress would time out only after ten minutes. */
   @Test
   @EnabledOnOs(value = OS.LINUX, disabledReason = "Linux drops what exceeds a socket's backlog")
-  void itIsAskedIfItsPortDropsPackets() throws Exception {
+  void itIsAskedBeforeAnAttemptTimesOutAtAPortThatDropsPackets() throws Exception {
     var patient = new PeerNetworkOptions(List.of(), null, 1 << 20, 1 << 22, 2000, 600_000, 256);
     var self = new PeerIdentity(TestMember.CLUSTER, 1, 101, 1);
     try (RealTime time = new RealTime();
         ServerSocket full = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         Socket _ = new Socket(full.getInetAddress(), full.getLocalPort());
         Socket _ = new Socket(full.getInetAddress(), full.getLocalPort());
-        TestMember open = new TestMember(self, patient, new Hastened(time)).start();
         TestMember hidden = new TestMember(2, 1)) {
-      hidden.network.start(hidden.self);
-      hidden.reach(open);
+      var timers = new MinuteAtOnce(time, new Events());
+      try (TestMember open = new TestMember(self, patient, timers).start()) {
+        open.network.reach(2, List.of("http://127.0.0.1:" + full.getLocalPort()));
+        timers.events.await("overdue");
 
-      open.network.reach(2, List.of("http://127.0.0.1:" + full.getLocalPort()));
+        hidden.network.start(hidden.self);
+        hidden.reach(open);
 
-      open.events.awaitPart(CALLED_BACK);
+        open.events.awaitPart("has accepted no connection within 60000 ms");
+      }
     }
   }
 
-  private record Hastened(Scheduler time) implements Scheduler {
+  /** Shortens only the time after which an attempt is overdue. */
+  private record MinuteAtOnce(Scheduler time, Events events) implements Scheduler {
     @Override
     public Lane lane(String name) {
       return time.lane(name);
@@ -118,7 +125,58 @@ final class CallBackTest {
 
     @Override
     public Cancellable after(long delayNanos, Lane lane, Runnable task) {
-      return time.after(delayNanos / 1000, lane, task);
+      if (delayNanos != TimeUnit.MINUTES.toNanos(1)) {
+        return time.after(delayNanos, lane, task);
+      }
+      return time.after(
+          0,
+          lane,
+          () -> {
+            task.run();
+            events.add("overdue");
+          });
+    }
+  }
+
+  @Test
+  void itIsAskedIfItsNameIsUnknown() throws Exception {
+    try (TestMember open = new TestMember(1, 1).start();
+        TestMember hidden = new TestMember(2, 1).start()) {
+      open.network.reach(2, List.of("http://member.invalid:2380"));
+      hidden.reach(open);
+
+      open.events.awaitPart(CALLED_BACK);
+      hidden.events.awaitPart("a remote peer could not connect to this member");
+    }
+  }
+
+  @Test
+  void itsExitIsReported() throws Exception {
+    try (TestMember open = new TestMember(1, 1).start()) {
+      try (TestMember _ = startHidden(1, open)) {
+        open.events.awaitPart(CALLED_BACK);
+        assertThat(open.gone).isEmpty();
+      }
+
+      assertThat(open.gone.poll(1, TimeUnit.MINUTES)).isEqualTo(2);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void itsCallsOutlastTheCheckForIdleConnections() throws Exception {
+    try (TestMember open = new TestMember(1, 1).start();
+        TestMember _ = startHidden(1, open)) {
+      open.events.awaitCount("stream-writer-type", Channel.values().length);
+
+      try (Socket idle = new Socket(open.address().getAddress(), open.address().getPort())) {
+        idle.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII));
+        idle.getInputStream().transferTo(OutputStream.nullOutputStream());
+      }
+
+      assertThat(open.network.request(2, Bytes.utf8("echo"), TimeUnit.MINUTES.toNanos(1)))
+          .succeedsWithin(Duration.ofMinutes(1));
+      assertThat(open.events.count("lost TCP streaming connection")).isZero();
     }
   }
 
