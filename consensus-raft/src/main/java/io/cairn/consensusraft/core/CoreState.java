@@ -23,6 +23,9 @@ final class CoreState {
   /** The known leader of this term, or 0. */
   long leader;
 
+  /** Why the last known leader was given up. */
+  LeaderLoss leaderLoss = LeaderLoss.LATER_TERM;
+
   long commit;
 
   /** The index of the last entry that was passed to the state machine. */
@@ -93,6 +96,7 @@ final class CoreState {
     this.term = other.term;
     this.vote = other.vote;
     this.leader = other.leader;
+    this.leaderLoss = other.leaderLoss;
     this.commit = other.commit;
     this.handedOut = other.handedOut;
     this.applied = other.applied;
@@ -160,6 +164,7 @@ final class CoreState {
     InvariantViolation.check(
         newTerm > term || vote == 0 || vote == newVote, "a member votes at most once per term");
     if (newTerm != term) {
+      leaderLoss = leader == 0 ? leaderLoss : LeaderLoss.LATER_TERM;
       verified = 0;
       accepted = 0;
     }
@@ -176,6 +181,13 @@ final class CoreState {
         reads.leaderLost(out);
       }
       leader = newLeader;
+    }
+  }
+
+  void loseLeader(LeaderLoss why) {
+    if (leader != 0) {
+      leaderLoss = why;
+      learnLeader(0);
     }
   }
 

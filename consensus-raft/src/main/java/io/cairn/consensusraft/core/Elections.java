@@ -26,10 +26,9 @@ final class Elections {
     state.electionElapsed++;
     if (state.electionElapsed >= state.electionTimeout) {
       state.resetTimer();
+      state.loseLeader(LeaderLoss.SILENCE);
       if (mayCampaign()) {
         campaign(state.settings.preVote(), false);
-      } else {
-        state.learnLeader(0);
       }
     }
   }
@@ -49,7 +48,7 @@ final class Elections {
    */
   void onGone(long peer) {
     if (state.role instanceof Follower && state.leader == peer) {
-      state.learnLeader(0);
+      state.loseLeader(LeaderLoss.EXIT);
       if (mayCampaign()) {
         campaign(true, false);
       }
@@ -123,7 +122,7 @@ final class Elections {
 
   private void campaign(boolean pre, boolean forced) {
     Candidate candidate = new Candidate(pre, state.durability.nextToken());
-    state.learnLeader(0);
+    state.loseLeader(LeaderLoss.TAKE_OVER);
     if (!pre) {
       state.enterTerm(state.term + 1, state.self);
     }

@@ -466,6 +466,11 @@ public final class RaftCore {
     return state.view();
   }
 
+  /** Why the last known leader was given up. */
+  public LeaderLoss leaderLoss() {
+    return state.leaderLoss;
+  }
+
   /** The candidate that this member voted for in the current term, or 0. */
   public long vote() {
     return state.vote;

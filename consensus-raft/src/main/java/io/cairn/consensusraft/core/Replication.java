@@ -98,6 +98,7 @@ final class Replication {
     if (state.electionElapsed >= state.settings.electionTicks()) {
       state.electionElapsed = 0;
       if (!heardFromQuorum(leader)) {
+        state.loseLeader(LeaderLoss.NO_MAJORITY);
         state.becomeFollower(state.term, 0);
         return;
       }

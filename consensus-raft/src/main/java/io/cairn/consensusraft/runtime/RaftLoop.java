@@ -459,6 +459,12 @@ final class RaftLoop {
     if (leadership == null) {
       return;
     }
+    if (notifiedLeader != 0) {
+      events.info(
+          "lost leader",
+          field("former-leader", Long.toHexString(notifiedLeader)),
+          field("cause", core.leaderLoss().text()));
+    }
     events.info(
         "raft state changed",
         field("term", leadership.term()),

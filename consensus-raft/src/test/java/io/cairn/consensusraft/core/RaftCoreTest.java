@@ -298,6 +298,35 @@ final class RaftCoreTest {
   }
 
   @Test
+  void followerKnowsWhyItHasLostItsLeader() {
+    assertThat(lossAfter(Collections.nCopies(20, new Input.Tick()))).isEqualTo(LeaderLoss.SILENCE);
+    assertThat(lossAfter(List.of(new Input.Gone(2), from(3, 3, 1, 1, 0))))
+        .isEqualTo(LeaderLoss.EXIT);
+    assertThat(lossAfter(List.of(new Input.Campaign(2)))).isEqualTo(LeaderLoss.TAKE_OVER);
+    assertThat(lossAfter(List.of(new Input.Gone(2), from(2, 2, 1, 1, 0), from(3, 3, 1, 1, 0))))
+        .isEqualTo(LeaderLoss.LATER_TERM);
+  }
+
+  private static LeaderLoss lossAfter(List<? extends Input> inputs) {
+    RaftCore core = follower(new HardState(1, 0, 1), entry(1, 1));
+    core.step(List.of(from(2, 2, 1, 1, 0)));
+    core.step(inputs);
+    return core.leaderLoss();
+  }
+
+  @Test
+  void leaderKnowsWhyItHasSteppedDown() {
+    RaftCore core = follower(new HardState(1, 0, 1), entry(1, 1));
+    core.step(Collections.nCopies(10, new Input.Tick()));
+    core.step(List.of(vote(2, true)));
+    core.step(List.of(vote(2, false), vote(3, false)));
+
+    core.step(Collections.nCopies(20, new Input.Tick()));
+
+    assertThat(core.leaderLoss()).isEqualTo(LeaderLoss.NO_MAJORITY);
+  }
+
+  @Test
   void leaderStaysWhileALongMessageIsUnderWayInEitherDirection() {
     RaftCore core = follower(new HardState(1, 0, 1), entry(1, 1));
     core.step(Collections.nCopies(10, new Input.Tick()));

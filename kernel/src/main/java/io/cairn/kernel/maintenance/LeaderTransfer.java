@@ -87,6 +87,9 @@ final class LeaderTransfer {
     if (target == memberStatus.memberId()) {
       return CompletableFuture.completedFuture(null);
     }
+    log.info(
+        "transferring leadership at a client's request",
+        field("transferee-member-id", MemberIds.text(target)));
     CompletableFuture<Void> result = new CompletableFuture<>();
     call.onEnd(() -> result.completeExceptionally(new StoreException(TOO_LONG)));
     var _ =
