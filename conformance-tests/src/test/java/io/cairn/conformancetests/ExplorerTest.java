@@ -219,7 +219,7 @@ final class ExplorerTest {
         %s
         import io.cairn.conformancetests.explore.Explorer;
         public record Pasted(Explorer explorer) {
-          public static void run(Explorer explorer) { new Pasted(explorer).shrunkHistory(); }
+          public static void run(Explorer explorer) { new Pasted(explorer).failingHistory(); }
           %s
         }
         """

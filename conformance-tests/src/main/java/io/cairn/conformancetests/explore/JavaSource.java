@@ -20,7 +20,7 @@ final class JavaSource {
         "\n",
         "// import static " + Steps.class.getName() + ".*;",
         "@org.junit.jupiter.api.Test",
-        "void shrunkHistory() {",
+        "void failingHistory() {",
         "  explorer()." + (call + arguments).replaceFirst(",$", "") + ");",
         "}");
   }
