@@ -56,11 +56,12 @@ final class CallBack implements OutgoingCall.Listener {
     try {
       Handshake handshake = PeerMethods.handshakeIn(headers, "it sent no handshake");
       if (peer.rejectionFor(handshake) == null) {
+        boolean isFirst = peer.inbounds().stream().noneMatch(Inbound::isCallBack);
         peer.accepted(
             channel,
             Inbound.calledBack(environment, peer, channel, call),
             MemberIncarnation.of(handshake));
-        if (channel == Channel.CONSENSUS) {
+        if (isFirst) {
           warn();
         }
         return;
@@ -81,7 +82,8 @@ final class CallBack implements OutgoingCall.Listener {
                 field(
                     "advertise-peer-urls",
                     String.join(",", environment.options().advertisedUrls())),
-                field("remedy", "Check this member's peer URL, and the firewalls on the way.")));
+                field(
+                    "remedy", "The peer's log has the cause. Check these URLs and the network.")));
   }
 
   @Override

@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,8 +70,13 @@ final class ConnectionAttempt implements LinkStream, OutgoingCall.Listener {
     List<HeaderField> headers =
         List.of(PeerMethods.hello(handshake), PeerMethods.OFFERS_TO_CALL_BACK);
     this.call = environment.dialer().call(url, address, path, headers, this);
+    long silenceMillis = environment.options().silenceMillis();
     this.deadline = after(TimeUnit.MILLISECONDS.toNanos(timeoutMillis()), this::expired);
-    reportIfOverdue(environment.options().silenceMillis() / WAITS_PER_TIMEOUT);
+    reportIfOverdue(silenceMillis / WAITS_PER_TIMEOUT, "no connection", call::isConnecting);
+    if (url.isSecure()) {
+      // A proxy may accept the connection for a member that it cannot reach.
+      reportIfOverdue(silenceMillis, "no handshake", () -> !call.isConnecting());
+    }
     if (url.literal() == null) {
       lookUpLater();
     }
@@ -113,17 +119,17 @@ final class ConnectionAttempt implements LinkStream, OutgoingCall.Listener {
   }
 
   private void expired() {
-    link.failed(
-        this,
-        call.isConnecting() ? "connection timed out: " + address : "the handshake timed out",
-        null);
+    String reason =
+        call.isConnecting() ? "connection timed out: " + address : "the handshake timed out";
+    link.unreachable(this, reason);
+    link.failed(this, reason, null);
   }
 
-  private void reportIfOverdue(long millis) {
+  private void reportIfOverdue(long millis, String missing, BooleanSupplier isMissing) {
     Runnable check =
         () -> {
-          if (call.isConnecting()) {
-            link.unreachable(address + " has accepted no connection within " + millis + " ms");
+          if (isMissing.getAsBoolean()) {
+            link.overdue(this, missing + " within " + millis + " ms");
           }
         };
     var _ = after(TimeUnit.MILLISECONDS.toNanos(millis), check);

@@ -34,6 +34,10 @@ final class ExitEvidence {
     closedAttempts = 0;
   }
 
+  boolean hasCalledBack() {
+    return hasCalledBack;
+  }
+
   /** Records an attempt without a response, and returns whether the process counts as exited. */
   boolean failed(InetSocketAddress address, boolean isRefused) {
     return (hasCalledBack || address.equals(working))

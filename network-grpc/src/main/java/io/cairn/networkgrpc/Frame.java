@@ -26,7 +26,9 @@ record Frame(Kind kind, long id, Bytes payload) {
     /** Shows that the other member is running and reading. */
     PONG(5),
     /** Asks the member that has opened the stream for a {@link CallBack} on each channel. */
-    CALL_BACK(6);
+    CALL_BACK(6),
+    /** Says that nothing arrives on the receiver's own consensus stream. */
+    SILENT(7);
 
     private static final Kind[] ALL = values();
 
@@ -55,6 +57,7 @@ record Frame(Kind kind, long id, Bytes payload) {
   static final Frame PING = new Frame(Kind.PING, 0, Bytes.EMPTY);
   static final Frame PONG = new Frame(Kind.PONG, 0, Bytes.EMPTY);
   static final Frame CALL_BACK = new Frame(Kind.CALL_BACK, 0, Bytes.EMPTY);
+  static final Frame SILENT = new Frame(Kind.SILENT, 0, Bytes.EMPTY);
 
   static Frame message(Bytes payload) {
     return new Frame(Kind.MESSAGE, 0, payload);

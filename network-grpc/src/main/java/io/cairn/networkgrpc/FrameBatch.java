@@ -99,7 +99,7 @@ final class FrameBatch {
   private static boolean isNumbered(Frame.Kind kind) {
     return switch (kind) {
       case REQUEST, RESPONSE, FAILURE -> true;
-      case MESSAGE, PING, PONG, CALL_BACK -> false;
+      case MESSAGE, PING, PONG, CALL_BACK, SILENT -> false;
     };
   }
 }

@@ -26,6 +26,9 @@ final class Inbound implements BatchStream.Receiver {
   private static final int REQUESTS_IN_FLIGHT_MAX = 256;
   private static final int REPORTS_PER_SILENCE = 10;
 
+  /** A working stream brings a ping for each pong. Fewer would also count a few lost packets. */
+  private static final int PONGS_OF_SILENCE = 4;
+
   private final PeerEnvironment environment;
   private final Peer peer;
   private final Channel channel;
@@ -41,6 +44,7 @@ final class Inbound implements BatchStream.Receiver {
   private boolean isClosed;
   private int inFlight;
   private long nextReportNanos;
+  private int pongsSinceInput;
 
   /**
    * Takes over {@code stream}.
@@ -81,6 +85,18 @@ final class Inbound implements BatchStream.Receiver {
     return asks;
   }
 
+  /**
+   * Counts a pong that has arrived on another connection, and returns whether the member should
+   * learn that this stream is silent.
+   */
+  boolean isSilentAfterPong() {
+    return offersToCallBack && ++pongsSinceInput >= PONGS_OF_SILENCE;
+  }
+
+  boolean isCallBack() {
+    return callBack != null;
+  }
+
   /** Responds with this member's handshake. The other member can then start sending messages. */
   void open(List<HeaderField> request) {
     offersToCallBack = PeerMethods.has(request, PeerMethods.OFFERS_TO_CALL_BACK);
@@ -104,6 +120,7 @@ final class Inbound implements BatchStream.Receiver {
 
   @Override
   public void buffering() {
+    pongsSinceInput = 0;
     peer.heard();
     long now = environment.time().nanos();
     if (channel == Channel.CONSENSUS && now - nextReportNanos >= 0) {
@@ -121,6 +138,7 @@ final class Inbound implements BatchStream.Receiver {
 
   @Override
   public void received(Bytes batch) {
+    pongsSinceInput = 0;
     peer.heard();
     peer.metrics().receivedBytes.add(batch.length());
     try {
@@ -164,6 +182,7 @@ final class Inbound implements BatchStream.Receiver {
           BatchStream.send(stream, List.of(Frame.PONG));
         }
       }
+      case SILENT -> peer.reportedSilent();
       case RESPONSE, FAILURE, PONG, CALL_BACK ->
           throw new MalformedInput("a " + frame.kind() + " frame arrived without a request");
     }

@@ -248,7 +248,7 @@ final class Link {
     } catch (IllegalArgumentException | IOException e) {
       String reason = "cannot connect to '" + target.url().host() + "': " + e.getMessage();
       if (found.isEmpty()) {
-        unreachable(reason);
+        peer.unreachable(reason);
       }
       pause(reason, null);
     }
@@ -289,11 +289,13 @@ final class Link {
           PeerMethods.handshakeIn(
               headers, "the endpoint is not a Cairn peer: it sent no handshake");
     } catch (MalformedInput e) {
+      unreachable(connectionAttempt, e.reason());
       failed(connectionAttempt, e.reason(), null);
       return;
     }
     String reason = peer.rejectionFor(handshake);
     if (reason != null) {
+      unreachable(connectionAttempt, reason);
       failed(connectionAttempt, reason, null);
       return;
     }
@@ -357,7 +359,7 @@ final class Link {
               peer.callBack(dialled.url(), dialled.address());
             }
           }
-          case MESSAGE, REQUEST, PING ->
+          case MESSAGE, REQUEST, PING, SILENT ->
               throw new MalformedInput(
                   "unexpected " + frame.kind() + " frame on a response stream");
         }
@@ -384,8 +386,10 @@ final class Link {
     }
     boolean wasUp = state == State.UP;
     boolean wasStable = peer.connectedNanos() >= STABLE_NANOS;
-    if (stream.call().isUnreachable()) {
-      unreachable(reason);
+    if (!wasUp
+        && stream instanceof ConnectionAttempt attempt
+        && (rejection == null || rejection.isOfStranger())) {
+      unreachable(attempt, reason);
     }
     failed(stream, reason, rejection);
     if (!isEager()) {
@@ -402,9 +406,29 @@ final class Link {
     }
   }
 
-  /** Called when the host is unknown, refuses the current attempt, or is slow to accept it. */
-  void unreachable(String reason) {
-    peer.unreachable(reason);
+  /** Called when an attempt takes longer than it should. It may still succeed. */
+  void overdue(ConnectionAttempt attempt, String reason) {
+    unreachable(attempt, reason);
+    if (isEager() && exit.hasCalledBack()) {
+      peer.gone(); // A port that drops packets gives no better evidence.
+    }
+  }
+
+  /** Called when an attempt has not reached the member. */
+  void unreachable(ConnectionAttempt attempt, String reason) {
+    peer.unreachable(attempt.address() + ": " + reason);
+  }
+
+  /** Whether the link sends on a stream that the member has opened. */
+  boolean isCalledBack() {
+    return current instanceof AdoptedStream;
+  }
+
+  /** Called when the member reports that nothing arrives on this link. */
+  void reportedSilent() {
+    if (pinger != null && pinger.isWaiting()) {
+      peer.silent("the peer responds, but receives nothing on this connection");
+    }
   }
 
   /** Called when an attempt has failed, or must be ended. */

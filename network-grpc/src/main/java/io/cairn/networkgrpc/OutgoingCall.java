@@ -48,7 +48,6 @@ final class OutgoingCall {
   private boolean hasHandshake;
   private boolean isClosed;
   private boolean isRefused;
-  private boolean isUnreachable;
 
   OutgoingCall(
       NetworkLoop loop, PeerNetworkOptions options, HeaderBlock ownHeaders, Listener listener) {
@@ -153,13 +152,7 @@ final class OutgoingCall {
     return isRefused;
   }
 
-  /** Whether the call has ended because no connection could be made. */
-  boolean isUnreachable() {
-    return isUnreachable;
-  }
-
   private void failToConnect(Throwable cause) {
-    isUnreachable = true;
     isRefused = cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException);
     end(Objects.requireNonNullElse(cause.getMessage(), cause.toString()), null);
   }

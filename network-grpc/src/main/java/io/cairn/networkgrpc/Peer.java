@@ -231,10 +231,11 @@ final class Peer {
       Http2Stream stream,
       Handshake handshake) {
     String reason = unreachable;
+    boolean isFirst = links.values().stream().noneMatch(Link::isCalledBack);
     if (reason == null || !link(channel).adopt(connection, stream, handshake)) {
       return false;
     }
-    if (channel == Channel.CONSENSUS) {
+    if (isFirst) {
       environment
           .log()
           .warn(
@@ -242,7 +243,8 @@ final class Peer {
               environment.between(
                   id,
                   field("error", reason),
-                  field("remedy", "Check that member's peer URL, and the firewalls on the way.")));
+                  field(
+                      "remedy", "Check that member's peer URL and certificate, and the network.")));
     }
     return true;
   }
@@ -265,6 +267,17 @@ final class Peer {
   /** Called when the member has responded to a ping. */
   void onPong() {
     pongsSinceRival++;
+  }
+
+  /** Whether the member should learn that its consensus stream is silent. */
+  boolean isSilentAfterPong() {
+    Inbound inbound = inbounds.get(Channel.CONSENSUS);
+    return inbound != null && inbound.isSilentAfterPong();
+  }
+
+  /** Called when the member reports that this member's consensus stream is silent. */
+  void reportedSilent() {
+    link(Channel.CONSENSUS).reportedSilent();
   }
 
   /** Called when a stream that the member opened has been accepted. */

@@ -55,8 +55,16 @@ final class Pinger {
   /** Records the response to the last ping. */
   void onResponse() {
     peer.onPong();
+    if (peer.isSilentAfterPong()) {
+      call.send(List.of(Frame.SILENT));
+    }
     pingTicks = -1;
     peer.metrics().roundTrips.record(environment.time().nanos() - pingNanos);
+  }
+
+  /** Whether a ping has had no response for an election timeout. */
+  boolean isWaiting() {
+    return pingTicks >= TICKS_OF_SILENCE / 2;
   }
 
   void stop() {

@@ -17,6 +17,11 @@ record Rejection(Refusal refusal, String text) {
 
   private static final String KIND = "cairn-refusal";
 
+  /** Whether the address may belong to another process than the member that was dialled. */
+  boolean isOfStranger() {
+    return refusal != Refusal.REMOVED && refusal != Refusal.UNWELCOME;
+  }
+
   /** The status with which the rejection ends the stream. */
   Status status() {
     return Status.FAILED_PRECONDITION.withDescription(text);

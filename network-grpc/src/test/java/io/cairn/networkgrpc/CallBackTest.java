@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.environment.FreePorts;
+import io.cairn.environment.harness.TcpRelay;
 import io.cairn.networkgrpc.HostilePeerTest.RawClient;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.condition.OS;
 /** Tests a member that can connect to others, but that nobody can connect to. */
 final class CallBackTest {
   private static final String CALLED_BACK = "has called back instead";
+  private static final String ACTIVE = "peer became active";
 
   /** Starts member 2, which listens nowhere, and introduces it to {@code open}. */
   private static TestMember startHidden(long boot, TestMember open) {
@@ -111,7 +113,7 @@ final class CallBackTest {
         hidden.network.start(hidden.self);
         hidden.reach(open);
 
-        open.events.awaitPart("has accepted no connection within 60000 ms");
+        open.events.awaitPart("no connection within 60000 ms");
       }
     }
   }
@@ -140,9 +142,34 @@ final class CallBackTest {
 
   @Test
   void itIsAskedIfItsNameIsUnknown() throws Exception {
+    assertCallsBackFrom("http://member.invalid:2380");
+  }
+
+  @Test
+  void itIsAskedIfAnotherMemberHasItsAddress() throws Exception {
+    try (TestMember other = new TestMember(3, 1).start()) {
+      assertCallsBackFrom(other.url());
+    }
+  }
+
+  @Test
+  void itIsAskedIfAProxyClosesItsConnections() throws Exception {
+    try (TcpRelay proxy = new TcpRelay(InetAddress.getLoopbackAddress(), _ -> {})) {
+      assertCallsBackFrom("http://127.0.0.1:" + proxy.port());
+    }
+  }
+
+  @Test
+  void itIsAskedIfAProxyStaysSilent() throws Exception {
+    try (ServerSocket proxy = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      assertCallsBackFrom("http://127.0.0.1:" + proxy.getLocalPort());
+    }
+  }
+
+  private static void assertCallsBackFrom(String url) throws Exception {
     try (TestMember open = new TestMember(1, 1).start();
         TestMember hidden = new TestMember(2, 1).start()) {
-      open.network.reach(2, List.of("http://member.invalid:2380"));
+      open.network.reach(2, List.of(url));
       hidden.reach(open);
 
       open.events.awaitPart(CALLED_BACK);
@@ -154,7 +181,7 @@ final class CallBackTest {
   void itsExitIsReported() throws Exception {
     try (TestMember open = new TestMember(1, 1).start()) {
       try (TestMember _ = startHidden(1, open)) {
-        open.events.awaitPart(CALLED_BACK);
+        open.events.awaitPart(ACTIVE);
         assertThat(open.gone).isEmpty();
       }
 
@@ -184,10 +211,10 @@ final class CallBackTest {
   void itCallsBackAfterItsRestart() throws Exception {
     try (TestMember open = new TestMember(1, 1).start()) {
       try (TestMember _ = startHidden(1, open)) {
-        open.events.awaitPart(CALLED_BACK);
+        open.events.awaitPart(ACTIVE);
       }
       try (TestMember hidden = startHidden(2, open)) {
-        open.events.awaitCount(CALLED_BACK, 2);
+        open.events.awaitCount(ACTIVE, 2);
 
         open.send(hidden, Channel.CONSENSUS, "again");
 
@@ -202,11 +229,11 @@ final class CallBackTest {
     TestMember first = new TestMember(1, 1).start();
     try (TestMember hidden = startHidden(1, first)) {
       try (first) {
-        first.events.awaitPart(CALLED_BACK);
+        first.events.awaitPart(ACTIVE);
       }
       try (TestMember second = new TestMember(1, 2).startAt(first.address())) {
         second.reach(hidden);
-        second.events.awaitPart(CALLED_BACK);
+        second.events.awaitPart(ACTIVE);
 
         second.send(hidden, Channel.CONSENSUS, "again");
 

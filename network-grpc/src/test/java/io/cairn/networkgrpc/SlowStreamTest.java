@@ -4,55 +4,113 @@ package io.cairn.networkgrpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.environment.harness.TcpRelay;
+import io.cairn.environment.harness.TcpRelay.Carrier;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.network.PeerNetwork.Channel;
+import io.cairn.spi.store.Bytes;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
+import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 
 /** Tests a peer whose own messages arrive, while messages to that peer are delayed. */
 final class SlowStreamTest {
   /** Exceeds the number of ticks after which a silent peer is disconnected. */
-  private static final int TICKS = 8;
+  private static final int TICKS = 14;
 
-  // Replaced by the test, read by the relay's threads.
-  private volatile CountDownLatch gate = new CountDownLatch(0);
+  private static final int SLICE_BYTES = 20_000;
+
+  private final HandRunTasks ticks = new HandRunTasks();
+
+  /** The writes of member 1 that have not reached member 2. */
+  private final BlockingQueue<Slice> held = new LinkedBlockingQueue<>();
+
+  // Set by the test, read by the relays' threads.
+  private volatile boolean isHolding;
+
+  private record Slice(OutputStream out, Bytes bytes) {}
 
   @Test
-  void memberThatIsHeardMayTakeLongForAMessage() throws Exception {
-    HandRunTasks ticks = new HandRunTasks();
-    PeerIdentity self = new PeerIdentity(TestMember.CLUSTER, 1, 101, 1);
-    TcpRelay.Carrier gated =
-        (out, chunk) -> {
-          gate.await();
-          out.write(chunk);
-        };
-    try (TestMember one = new TestMember(self, TestMember.options(), ticks).start();
+  void messageMayTakeLongWhileItsBytesArrive() throws Exception {
+    try (TestMember one = startOne();
         TestMember two = new TestMember(2, 1).start();
-        TcpRelay slow =
-            new TcpRelay(
-                InetAddress.getLoopbackAddress(),
-                each -> each.forward(two.address(), gated, gated))) {
-      two.reach(one);
-      one.network.reach(2, List.of("http://127.0.0.1:" + slow.port()));
-      one.events.awaitPart("peer became active");
+        TcpRelay slow = relay(two, this::hold, OutputStream::write);
+        TcpRelay pongs = relay(one, OutputStream::write, this::passAfterSlice)) {
+      two.network.reach(1, List.of("http://127.0.0.1:" + pongs.port()));
+      connectAndHold(one, slow);
 
-      gate = new CountDownLatch(1);
-      for (int i = 0; i < TICKS; i++) {
-        two.send(one, Channel.KERNEL, "m" + i);
-        one.events.await("KERNEL 2 m" + i);
+      one.send(two, Channel.CONSENSUS, "x".repeat(10 * SLICE_BYTES));
+      tickWhileHeard(one, two);
+
+      two.events.await("CONSENSUS 1 200000 bytes");
+      assertThat(one.events.count("lost 2")).isZero();
+    }
+  }
+
+  @Test
+  void connectionOnWhichNothingArrivesIsGivenUpBeforeItsTimeout() throws Exception {
+    try (TestMember one = startOne();
+        TestMember two = new TestMember(2, 1).start();
+        TcpRelay blocked = relay(two, this::hold, OutputStream::write)) {
+      two.reach(one);
+      connectAndHold(one, blocked);
+
+      for (int i = 0; i < 5; i++) {
         ticks.runNext();
       }
-      long lost = one.events.count("lost 2");
-      gate.countDown();
-      one.send(two, Channel.CONSENSUS, "late");
 
-      assertThat(lost).isZero();
-      two.events.await("CONSENSUS 1 late");
+      one.events.awaitPart("the peer responds, but receives nothing on this connection");
     }
+  }
+
+  private TestMember startOne() throws IOException {
+    PeerIdentity self = new PeerIdentity(TestMember.CLUSTER, 1, 101, 1);
+    return new TestMember(self, TestMember.options(), ticks).start();
+  }
+
+  private static TcpRelay relay(TestMember to, Carrier toServer, Carrier toClient)
+      throws IOException {
+    return new TcpRelay(
+        InetAddress.getLoopbackAddress(), each -> each.forward(to.address(), toServer, toClient));
+  }
+
+  private void connectAndHold(TestMember one, TcpRelay relay) throws InterruptedException {
+    one.network.reach(2, List.of("http://127.0.0.1:" + relay.port()));
+    one.events.awaitPart("peer became active");
+    isHolding = true;
+  }
+
+  private void tickWhileHeard(TestMember one, TestMember two) throws InterruptedException {
+    for (int i = 0; i < TICKS; i++) {
+      two.send(one, Channel.KERNEL, "m" + i);
+      one.events.await("KERNEL 2 m" + i);
+      ticks.runNext();
+    }
+  }
+
+  private void hold(OutputStream out, byte[] chunk) throws IOException {
+    if (!isHolding) {
+      out.write(chunk);
+      return;
+    }
+    for (int from = 0; from < chunk.length; from += SLICE_BYTES) {
+      int to = Math.min(chunk.length, from + SLICE_BYTES);
+      held.add(new Slice(out, Bytes.of(Arrays.copyOfRange(chunk, from, to))));
+    }
+  }
+
+  /** Lets a slice through for each response of member 1, as a slow link does. */
+  private synchronized void passAfterSlice(OutputStream out, byte[] chunk) throws IOException {
+    Slice slice = held.poll();
+    if (slice != null) {
+      slice.out().write(slice.bytes().toByteArray());
+    }
+    out.write(chunk);
   }
 
   /** Runs delayed tasks on demand, in the order in which they were scheduled. */
