@@ -115,7 +115,18 @@ public final class CairnClient implements AutoCloseable {
    * Returns the revision of the write.
    */
   public long put(String key, String value, Duration ttl) {
-    return put(Op.put(key, value).attachedTo(Lease.grant(session, ttl).id()));
+    Op.Put put = Op.put(key, value);
+    long lease = Lease.grant(session, ttl).id();
+    try {
+      return put(put.attachedTo(lease));
+    } catch (CairnException e) {
+      if (!(e instanceof OutcomeUnknownException)) {
+        // A caller that repeats a refused put would pile up leases. If this fails, it expires.
+        var revoked = session.send(store -> store.lease().revoke(Caller.LOCAL, lease));
+        var unused = Session.awaitEnd(revoked, e.isRetryable() ? 0 : session.timeoutNanos());
+      }
+      throw e;
+    }
   }
 
   private long put(Op.Put put) {

@@ -3,6 +3,7 @@ package io.cairn.client;
 
 import static io.cairn.client.Op.put;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.junit.CairnStore;
 import io.cairn.junit.TestStore;
@@ -27,6 +28,15 @@ final class ClientLocksTest extends LocksContract {
     store.advance(Duration.ofSeconds(1));
 
     assertThat(cairn.get("k")).isEmpty();
+  }
+
+  @Test
+  void refusedPutWithATtlLeavesNoLease(CairnClient cairn) {
+    assertThatThrownBy(() -> cairn.put("k", "v".repeat(3 << 20), Duration.ofDays(1)))
+        .isExactlyInstanceOf(CairnException.class);
+
+    assertThat(cairn.store().lease().list(Caller.LOCAL).toCompletableFuture().join().ids())
+        .isEmpty();
   }
 
   @Test
