@@ -193,8 +193,7 @@ final class LmdbEnvironment implements AutoCloseable {
     }
     if (!FreePages.include(data, pageBytes, there / pageBytes, needed / pageBytes)) {
       throw new StorageException.Damaged(
-          ("'%s' has %d bytes instead of %d; restore the member from a backup or from the "
-                  + "other members")
+          "'%s' has %d bytes instead of %d; restore the member unless it repairs itself"
               .formatted(data, there, needed));
     }
   }

@@ -80,7 +80,7 @@ final class LmdbFailures {
           new StorageException.Full(message + "; raise the address space limit (ulimit -v)", cause);
       case PAGE_NOTFOUND, CORRUPTED, INVALID ->
           new StorageException.Damaged(
-              message + "; restore the member from a backup or from the other members", cause);
+              message + "; restore the member unless it repairs itself", cause);
       case VERSION_MISMATCH, INCOMPATIBLE ->
           new StorageException.Damaged(
               message + "; it was written by another version of LMDB", cause);

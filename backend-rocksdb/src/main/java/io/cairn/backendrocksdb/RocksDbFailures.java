@@ -64,6 +64,6 @@ final class RocksDbFailures {
 
   private static StorageException damaged(String message, RocksDBException e) {
     return new StorageException.Damaged(
-        message + "; restore the member from a backup or from the other members", e);
+        message + "; restore the member unless it repairs itself", e);
   }
 }

@@ -39,7 +39,7 @@ final class SqliteFailures {
       case FULL -> full(message, e);
       case CORRUPT, FORMAT, NOT_A_DATABASE ->
           new StorageException.Damaged(
-              message + "; restore the member from a backup or from the other members", e);
+              message + "; restore the member unless it repairs itself", e);
       case BUSY ->
           new StorageException.Failed(
               message + "; another program has the file open; close that program", e);
