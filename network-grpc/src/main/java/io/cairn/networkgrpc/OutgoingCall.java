@@ -160,6 +160,9 @@ final class OutgoingCall {
   private final class Events implements Endpoint.Client, BatchStream.Receiver {
     @Override
     public void connected(Http2Stream opened) {
+      if (isClosed) {
+        return; // Its handshake could arrive after that of its successor, and replace that stream.
+      }
       stream = opened;
       opened.listen(new BatchStream(opened, options, this));
       opened.writeHeaders(ownHeaders);

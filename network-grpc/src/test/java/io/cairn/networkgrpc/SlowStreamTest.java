@@ -41,10 +41,10 @@ final class SlowStreamTest {
         TestMember two = new TestMember(2, 1).start();
         TcpRelay slow = relay(two, this::hold, OutputStream::write);
         TcpRelay pongs = relay(one, OutputStream::write, this::passAfterSlice)) {
-      two.network.reach(1, List.of("http://127.0.0.1:" + pongs.port()));
       connectAndHold(one, slow);
 
       one.send(two, Channel.CONSENSUS, "x".repeat(10 * SLICE_BYTES));
+      two.network.reach(1, List.of("http://127.0.0.1:" + pongs.port()));
       tickWhileHeard(one, two);
 
       two.events.await("CONSENSUS 1 200000 bytes");
@@ -57,8 +57,8 @@ final class SlowStreamTest {
     try (TestMember one = startOne();
         TestMember two = new TestMember(2, 1).start();
         TcpRelay blocked = relay(two, this::hold, OutputStream::write)) {
-      two.reach(one);
       connectAndHold(one, blocked);
+      two.reach(one);
 
       for (int i = 0; i < 5; i++) {
         ticks.runNext();
