@@ -151,6 +151,14 @@ final class ArchiveCommandsTest {
     return run;
   }
 
+  /** The default time limits are too short for a starved machine. */
+  private Run undo(EmbeddedServer server, String... options) {
+    String common =
+        "undo /app/ --dial-timeout=2m --command-timeout=2m --endpoints=" + server.clientUrl();
+    return ok(
+        Stream.concat(Stream.of(common.split(" ")), Stream.of(options)).toArray(String[]::new));
+  }
+
   private String error(String... arguments) {
     Run run = run(arguments);
     assertThat(run.exitCode()).as(run.out()).isNotZero();
@@ -166,19 +174,11 @@ final class ArchiveCommandsTest {
             "--initial-cluster-token=other",
             "--log-level=fatal")) {
       String url = "--archive-url=" + archive.toUri();
-      String endpoints = "--endpoints=" + other.clientUrl();
 
-      Run list = ok("undo", "/app/", url, endpoints);
-      Run state = ok("undo", "/app/", url, endpoints, "--rev=3");
+      Run list = undo(other, url);
+      Run state = undo(other, url, "--rev=3");
       Run written =
-          ok(
-              "undo",
-              "/app/",
-              url,
-              endpoints,
-              "--deleted=4",
-              "--apply",
-              "--record=" + directory.resolve("record"));
+          undo(other, url, "--deleted=4", "--apply", "--record=" + directory.resolve("record"));
 
       assertThat(list.out()).contains("--deleted 4\n").doesNotContain("unknown");
       assertThat(List.of(list, state, written))
@@ -201,13 +201,7 @@ final class ArchiveCommandsTest {
       await(() ->
           files(own).stream().anyMatch(file -> file.toString().matches(".*deltas/\\d+-5-.*")));
 
-      Run preview =
-          ok(
-              "undo",
-              "/app/",
-              "--deleted=3",
-              "--archive-url=" + own.toUri(),
-              "--endpoints=" + server.clientUrl());
+      Run preview = undo(server, "--deleted=3", "--archive-url=" + own.toUri());
 
       assertThat(preview.out()).contains("to restore: 1");
       assertThat(preview.out() + preview.err()).doesNotContain("another cluster", "Warning");
