@@ -157,7 +157,9 @@ public record CertificateNames(String commonName, List<AltName> altNames) {
                 ? "relies on legacy Common Name field"
                 : "is not valid for any names, but wanted to match " + host;
     throw Refusals.of(
-        "x509: certificate %s; reissue it with %s as a subject alternative name", found, host);
+        "x509: certificate %s; reissue it with %s as a subject alternative name, unless the"
+            + " address is wrong",
+        found, host);
   }
 
   /**
