@@ -67,6 +67,11 @@ abstract sealed class Exchange
     return false;
   }
 
+  /** Gives up a repeatable call to a member that the router has left. */
+  void leave(Failure failure) {
+    failed(failure);
+  }
+
   /** Reports the outcome, once. The argument is null after a success. */
   abstract void ended(@Nullable Failure failure);
 
@@ -128,7 +133,7 @@ abstract sealed class Exchange
       Link left = call.link();
       Failure failure = Failure.indefinite(left.endpoint() + " has stopped serving");
       if (rpc.isRepeatable()) {
-        failed(failure);
+        leave(failure);
       } else if (this instanceof UnaryExchange) {
         timer.set(
             SILENCE_NANOS_MAX - call.silentNanos(),

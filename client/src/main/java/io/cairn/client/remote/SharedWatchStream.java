@@ -47,6 +47,9 @@ final class SharedWatchStream extends Exchange {
   /** etcd serves watchers that are behind every 100 ms, and drops progress requests until then. */
   private static final long SUSPENSION_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
 
+  /** A member that has been left gets this long for its last report. */
+  private static final long LEAVING_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
+
   private static final int CREATIONS_MAX = 256;
   private static final int TOKENS_MAX = 4;
 
@@ -69,6 +72,7 @@ final class SharedWatchStream extends Exchange {
   private final List<Subscription> suspended = new ArrayList<>();
 
   private Link.@Nullable Call wire;
+  private @Nullable Failure reasonToLeave;
   private long lastId;
   private long messageNanos = System.nanoTime();
   private long requestBytes;
@@ -178,6 +182,19 @@ final class SharedWatchStream extends Exchange {
     return oldest != null
         && wire != null
         && Math.min(System.nanoTime() - oldest.sentNanos, wire.silentNanos()) >= nanos;
+  }
+
+  /** Waits for a last report, because the previous one may be older than a compaction. */
+  @Override
+  void leave(Failure failure) {
+    if (!reportsProgress) {
+      failed(failure);
+    } else if (reasonToLeave == null) {
+      reasonToLeave = failure;
+      heartbeat.set(LEAVING_NANOS_MAX, () -> failed(failure));
+      requestProgress();
+      ping();
+    }
   }
 
   @Override
@@ -364,10 +381,12 @@ final class SharedWatchStream extends Exchange {
         coversAll = false;
       }
     }
-    if (coversAll) {
-      endSuspension();
-    } else {
+    if (!coversAll) {
       requestProgress();
+    } else if (reasonToLeave != null) {
+      failed(reasonToLeave);
+    } else {
+      endSuspension();
     }
   }
 

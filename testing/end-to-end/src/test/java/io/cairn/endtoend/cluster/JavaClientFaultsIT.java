@@ -4,10 +4,14 @@ package io.cairn.endtoend.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.client.CairnClient;
+import io.cairn.client.ClientBuilder;
+import io.cairn.client.Keys;
 import io.cairn.client.Lock;
+import io.cairn.client.Watch;
 import io.cairn.endtoend.Eventually;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.MaintenanceService;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -44,6 +49,32 @@ final class JavaClientFaultsIT {
   @Tag("soak")
   void outcomesMirrorsAndLocksStayTrueForLong() throws Exception {
     run(8);
+  }
+
+  @Test
+  void quietWatchLeavesItsMemberSoonAfterACompaction() throws Exception {
+    try (Cluster cluster = Cluster.start("quiet-watch", 3, folder);
+        CairnClient cairn = builder(String.join(",", cluster.endpoints())).connect()) {
+      long used = status(cairn).header().memberId();
+      ClusterMember cut =
+          cluster.members().stream().filter(member -> member.id() == used).findAny().orElseThrow();
+      CompletableFuture<Long> seen = new CompletableFuture<>();
+      Watch watch = cairn.watch(Keys.key("quiet"), change -> seen.complete(change.revision()));
+      cairn.put("other", "1");
+      cairn.compact(cairn.put("other", "2"));
+      // Without a write since its creation, this watcher makes the member drop progress requests.
+      cairn.watch(Keys.key("new"), _ -> {});
+
+      cutOff(cluster, cut);
+      Eventually.find(
+          "another member",
+          Cluster.PATIENCE,
+          () -> Optional.of(status(cairn).header().memberId()).filter(id -> id != used));
+      long revision = cairn.put("quiet", "v");
+
+      watch.sync();
+      assertThat(seen).isCompletedWithValue(revision);
+    }
   }
 
   private void run(int rounds) throws Exception {
@@ -90,12 +121,7 @@ final class JavaClientFaultsIT {
     ClusterMember paused = leader();
     during(paused, paused::pause, paused::resume, workload);
     ClusterMember cut = leader();
-    List<String> others = cluster.without(cut).stream().map(ClusterMember::name).toList();
-    during(
-        cut,
-        () -> cluster.links().between(List.of(cut.name()), others, new Link.Rule.Silent()),
-        cluster.links()::heal,
-        workload);
+    during(cut, () -> cutOff(cluster, cut), cluster.links()::heal, workload);
     ClusterMember killed = leader();
     during(killed, killed::kill, killed::start, workload);
     for (ClusterMember member : cluster.members()) {
@@ -141,13 +167,7 @@ final class JavaClientFaultsIT {
         () ->
             bound.entrySet().stream()
                 .filter(each -> {
-                  var status =
-                      each.getValue()
-                          .store()
-                          .maintenance()
-                          .status(Caller.LOCAL)
-                          .toCompletableFuture()
-                          .join();
+                  var status = status(each.getValue());
                   return status.leader() == status.header().memberId();
                 })
                 .map(Map.Entry::getKey)
@@ -158,12 +178,23 @@ final class JavaClientFaultsIT {
     return Stream.concat(roaming.stream(), bound.values().stream()).toList();
   }
 
+  private static void cutOff(Cluster cluster, ClusterMember member) {
+    List<String> others = cluster.without(member).stream().map(ClusterMember::name).toList();
+    cluster.links().between(List.of(member.name()), others, new Link.Rule.Silent());
+  }
+
+  private static MaintenanceService.Status status(CairnClient client) {
+    return client.store().maintenance().status(Caller.LOCAL).toCompletableFuture().join();
+  }
+
   private static CairnClient connect(String endpoints) {
+    return builder(endpoints).password("root", "secret").timeout(Duration.ofSeconds(5)).connect();
+  }
+
+  private static ClientBuilder builder(String endpoints) {
     return CairnClient.builder()
         .endpoints(endpoints)
-        .password("root", "secret")
-        .timeout(Duration.ofSeconds(5))
-        .connectTimeout(Cluster.PATIENCE)
-        .connect();
+        .timeout(Cluster.PATIENCE)
+        .connectTimeout(Cluster.PATIENCE);
   }
 }
