@@ -42,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  * null. A check that fails returns the reason to report in the response.
  *
  * <p>A member that is starting is alive but not ready. It may be recovering or waiting for a
- * majority, and restarting it would not help in either case.
+ * majority, and restarting it would not help in either case. Every start fails some probes, so
+ * these failures are not logged.
  */
 public final class HealthEndpoints {
   private static final HttpHeaders NO_SNIFFING =
@@ -153,7 +154,7 @@ public final class HealthEndpoints {
     Map<String, CompletableFuture<@Nullable String>> running = new LinkedHashMap<>();
     GatewayServices services = startup.services();
     var results = new CompletableFuture<Map<String, CompletableFuture<@Nullable String>>>();
-    response.when(results, each -> report(path, each, verbose, response));
+    response.when(results, each -> report(path, each, verbose, services == null, response));
     if (services != null && checks.containsKey(LINEARIZABLE_READ)) {
       // The other checks may hang on the disk.
       completeIfSick(
@@ -198,6 +199,7 @@ public final class HealthEndpoints {
       String path,
       Map<String, CompletableFuture<@Nullable String>> results,
       boolean verbose,
+      boolean isStarting,
       HttpResponder response) {
     StringBuilder lines = new StringBuilder();
     boolean healthy = true;
@@ -218,7 +220,7 @@ public final class HealthEndpoints {
           verbose ? lines + "ok\n" : "ok\n",
           NO_SNIFFING);
     } else {
-      if (isNewFailure(path, lines.toString())) {
+      if (!isStarting && isNewFailure(path, lines.toString())) {
         log.error(
             "Health check error",
             field("path", path),
@@ -238,7 +240,7 @@ public final class HealthEndpoints {
   private void health(List<String> excluded, boolean serializable, HttpResponder response) {
     GatewayServices services = startup.services();
     if (services == null) {
-      respond(serializable ? null : NO_LEADER, response);
+      respond(serializable ? null : NO_LEADER, /* isStarting= */ true, response);
       return;
     }
     StoreService store = services.store();
@@ -261,10 +263,10 @@ public final class HealthEndpoints {
               return read.thenApply(failure -> failure == null ? null : "RANGE ERROR:" + failure);
             })
             .exceptionally(failure -> "RANGE ERROR:" + GatewayServices.textOf(failure));
-    response.when(verdict, reason -> respond(reason, response));
+    response.when(verdict, reason -> respond(reason, /* isStarting= */ false, response));
   }
 
-  private void respond(@Nullable String reason, HttpResponder response) {
+  private void respond(@Nullable String reason, boolean isStarting, HttpResponder response) {
     metrics.countResponse(reason == null);
     String body =
         "{\"health\":\"%s\",\"reason\":%s}"
@@ -273,7 +275,7 @@ public final class HealthEndpoints {
       failures.remove("/health");
       response.send(HttpResponseStatus.OK, HttpResponder.TEXT, body);
     } else {
-      if (isNewFailure("/health", reason)) {
+      if (!isStarting && isNewFailure("/health", reason)) {
         log.warn("/health error", field("output", body), field("status-code", "503"));
       }
       response.sendError(HttpResponseStatus.SERVICE_UNAVAILABLE, body, EmptyHttpHeaders.INSTANCE);

@@ -136,6 +136,6 @@ final class StartingMemberTest {
     assertThat(get(port, "/kv/early").body()).isEqualTo("value");
     assertThat(get(metricsPort, "/readyz").statusCode()).isEqualTo(200);
     assertThat(Files.readString(folder.resolve("log0")))
-        .doesNotContain("cannot collect the metrics");
+        .doesNotContain("cannot collect the metrics", "Health check error", "/health error");
   }
 }
