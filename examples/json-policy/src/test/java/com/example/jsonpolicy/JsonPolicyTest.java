@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package com.example.jsonpolicy;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.cairn.conformancetests.interceptor.InterceptorConformance;
 import io.cairn.conformancetests.interceptor.InterceptorFixture;
 import io.cairn.conformancetests.plugin.FixedSettings;
@@ -19,10 +21,11 @@ final class JsonPolicyTest extends InterceptorConformance {
             plugin.create(FixedSettings.context(plugin, Map.of())).orElseThrow(),
             Requester.of("ann"),
             put("{\"size\": 3}"),
-            List.of(put("size=3"), put(""), put("{size: 3}"), put("{} {}")));
+            List.of(put("size=3"), put(""), put("{size: 3}"), put("{} {}"), put("\"café\"")));
   }
 
+  /** In this encoding, only ASCII text is valid UTF-8. */
   private static PutRequest put(String value) {
-    return PutRequest.of(Bytes.utf8("/config/pool"), Bytes.utf8(value));
+    return PutRequest.of(Bytes.utf8("/config/pool"), Bytes.of(value.getBytes(ISO_8859_1)));
   }
 }
