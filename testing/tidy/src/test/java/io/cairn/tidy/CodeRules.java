@@ -136,6 +136,13 @@ final class CodeRules {
           .should(ACCESS_STANDARD_STREAMS)
           .because("what an operator should read goes to the event log");
 
+  /** The methods that sleep, by their classes. */
+  static final Map<String, Set<String>> SLEEPS =
+      Map.of(
+          "java.lang.Thread", Set.of("sleep"),
+          "java.util.concurrent.TimeUnit", Set.of("sleep"),
+          "java.util.concurrent.locks.LockSupport", Set.of("parkNanos", "parkUntil"));
+
   static final ArchRule NO_SLEEPING_TESTS =
       noClasses()
           .should()
@@ -153,13 +160,7 @@ final class CodeRules {
   }
 
   private static DescribedPredicate<JavaAccess<?>> isSleep() {
-    return describe(
-        "sleeps",
-        on(
-            Map.of(
-                "java.lang.Thread", Set.of("sleep"),
-                "java.util.concurrent.TimeUnit", Set.of("sleep"),
-                "java.util.concurrent.locks.LockSupport", Set.of("parkNanos", "parkUntil"))));
+    return describe("sleeps", on(SLEEPS));
   }
 
   private static DescribedPredicate<JavaAccess<?>> buildsStatus() {

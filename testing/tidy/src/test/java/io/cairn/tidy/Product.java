@@ -33,11 +33,12 @@ final class Product {
   /** The classes of the product. */
   static JavaClasses mainClasses() {
     return imported(
-        SourceTree.ofThisBuild().modules().stream().map(m -> m.resolve("target/classes")));
+        SourceTree.ofThisBuild().modules().stream().map(m -> m.resolve("target/classes")),
+        _ -> true);
   }
 
-  /** Returns the published suites and the tests of all other modules. */
-  static JavaClasses testClasses() {
+  /** Returns the published suites and the tests of all other modules, if they are wanted. */
+  static JavaClasses testClasses(ImportOption wanted) {
     List<Path> modules = SourceTree.ofThisBuild().modules();
     return imported(
         modules.stream()
@@ -45,7 +46,8 @@ final class Product {
             .map(module ->
                 module.endsWith("conformance-tests")
                     ? module.resolve("target/classes")
-                    : module.resolve("target/test-classes")));
+                    : module.resolve("target/test-classes")),
+        wanted);
   }
 
   /** The code that breaks the rules on purpose. */
@@ -61,10 +63,11 @@ final class Product {
     return matcher.find() ? matcher.group(1) : null;
   }
 
-  private static JavaClasses imported(Stream<Path> folders) {
+  private static JavaClasses imported(Stream<Path> folders, ImportOption wanted) {
     ImportOption handWritten = Product::isHandWritten;
     return new ClassFileImporter()
         .withImportOption(handWritten)
+        .withImportOption(wanted)
         .importPaths(folders.filter(Files::isDirectory).toList());
   }
 
