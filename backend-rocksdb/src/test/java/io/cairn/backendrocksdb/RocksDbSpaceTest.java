@@ -21,6 +21,7 @@ import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksDBException;
 
 /** Space returns without {@code reclaim}, in bounded steps. With this memory, a step has 4 MiB. */
+@Tag("slow")
 final class RocksDbSpaceTest {
   private static final Table TABLE = new Table("records", Table.KeyOrder.ASCENDING);
   private static final int RECORDS = 20_000;

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class PemFilesTest {
   @ParameterizedTest
   @CsvSource({
-    "RSA, 2048, SHA256withRSA, BEGIN RSA PRIVATE",
+    "RSA, 1024, SHA256withRSA, BEGIN RSA PRIVATE",
     "EC, 256, SHA256withECDSA, BEGIN EC PRIVATE",
     "Ed25519, 255, Ed25519, BEGIN PRIVATE"
   })
