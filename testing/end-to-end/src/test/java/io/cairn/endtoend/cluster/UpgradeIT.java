@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Follows {@code docs/operate/upgrade.md} with members of this build and of an earlier release. The
- * gate takes the latest release. The soak adds R3, the last without features, and R4.
+ * gate takes the latest release. The soak adds the others from R3, the last without features.
  */
 final class UpgradeIT {
   private static final Path CURRENT = ServerProcess.launcher();
@@ -75,7 +75,16 @@ final class UpgradeIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"R3, raft", "R3, postgres", "R4, raft", "R4, postgres", "R5, raft", "R5, postgres"})
+  @CsvSource({
+    "R3, raft",
+    "R3, postgres",
+    "R4, raft",
+    "R4, postgres",
+    "R5, raft",
+    "R5, postgres",
+    "R6, raft",
+    "R6, postgres"
+  })
   @Tag("soak")
   void clusterOfAnOlderReleaseRollsForwardAndBackUnderLoad(String release, String consensus)
       throws Exception {
