@@ -51,6 +51,7 @@
     <module>network-grpc</module>
     <module>api-http</module>
     <module>tls</module>
+    <module>support/operations</module>
     <module>cli</module>
     <module>server</module>
     <module>packaging/training</module>
@@ -367,6 +368,11 @@
         <groupId>io.cairn</groupId>
         <artifactId>cairn-network-grpc</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.cairn</groupId>
+        <artifactId>cairn-operations</artifactId>
+        <version>${revision}</version>
       </dependency>
       <dependency>
         <groupId>io.cairn</groupId>

@@ -2,12 +2,9 @@
 package io.cairn.cli;
 
 import io.cairn.cli.archive.ArchiveCommands;
-import io.cairn.cli.command.BackendSource;
-import io.cairn.cli.command.ClusterFounding;
 import io.cairn.cli.command.Command;
 import io.cairn.cli.command.GlobalOptions;
 import io.cairn.cli.command.Terminal;
-import io.cairn.cli.command.ToolException;
 import io.cairn.cli.follow.FollowCommand;
 import io.cairn.cli.health.EndpointHealthCommand;
 import io.cairn.cli.health.RolloutCheck;
@@ -24,6 +21,10 @@ import io.cairn.cli.snapshot.SnapshotRestoreCommand;
 import io.cairn.cli.snapshot.SnapshotSaveCommand;
 import io.cairn.cli.snapshot.SnapshotStatusCommand;
 import io.cairn.environment.TypedText;
+import io.cairn.operations.BackendSource;
+import io.cairn.operations.ClusterFounding;
+import io.cairn.operations.SecretFilter;
+import io.cairn.operations.ToolException;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Set;

@@ -4,7 +4,7 @@ package io.cairn.cli;
 import io.cairn.cli.command.Command;
 import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
-import io.cairn.cli.command.ToolException;
+import io.cairn.operations.ToolException;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;

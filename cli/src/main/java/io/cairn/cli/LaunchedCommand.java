@@ -3,7 +3,7 @@ package io.cairn.cli;
 
 import io.cairn.cli.command.Command;
 import io.cairn.cli.command.Terminal;
-import io.cairn.cli.command.ToolException;
+import io.cairn.operations.ToolException;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli;
 
-import io.cairn.cli.command.BackendSource;
 import io.cairn.cli.command.Command;
 import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
-import io.cairn.cli.command.ToolException;
+import io.cairn.operations.BackendSource;
+import io.cairn.operations.ToolException;
 import io.cairn.spi.plugin.PluginDescriptor;
 import java.util.List;
 import java.util.Locale;

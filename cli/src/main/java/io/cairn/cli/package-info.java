@@ -4,8 +4,8 @@
  * Only the commands that migrate a store connect to running servers.
  *
  * <p>This module does not depend on any backend or consensus engine. The distribution provides them
- * ({@link io.cairn.cli.command.BackendSource}, {@link io.cairn.cli.command.ClusterFounding}), so
- * the tool supports the same backends and engines as the server. Start reading at {@link
+ * ({@link io.cairn.operations.BackendSource}, {@link io.cairn.operations.ClusterFounding}), so the
+ * tool supports the same backends and engines as the server. Start reading at {@link
  * io.cairn.cli.Cairnutl}.
  */
 @NullMarked

@@ -3,11 +3,11 @@ package io.cairn.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.cli.member.StoppedMember;
 import io.cairn.environment.FileDisk;
 import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.kernel.state.Tables;
+import io.cairn.operations.OfflineEngine;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.files.DirectoryLock;
@@ -163,7 +163,7 @@ final class EtcdutlCommandsTest {
     var _ = new MemberDirectory(disk, "data").create(backend, 1, 2, 3);
     disk.createDirectories("member/engine-1");
     try (StorageEngine engine =
-        StoppedMember.open(
+        OfflineEngine.open(
             disk, Objects.requireNonNull(ToolRun.BACKENDS.get(backend)), "member/engine-1")) {
       List<Mutation> puts = new ArrayList<>();
       List<Mutation> deletions = new ArrayList<>();

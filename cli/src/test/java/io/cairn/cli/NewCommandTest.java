@@ -3,7 +3,7 @@ package io.cairn.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.cli.command.ToolException;
+import io.cairn.operations.ToolException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.backendmemory.MemoryBackend;
-import io.cairn.cli.archive.OpenArchive;
+import io.cairn.cli.archive.ArchiveAccess;
 import io.cairn.cli.command.EtcdctlOptions;
 import io.cairn.cli.command.Terminal;
 import java.io.IOException;
@@ -33,7 +33,7 @@ final class ReferenceDocumentTest {
 
   private static final List<Group> GROUPS =
       List.of(
-          new Group("Archive", rows(OpenArchive.addOptions(CommandSpec.create(), List.of()))),
+          new Group("Archive", rows(ArchiveAccess.addOptions(CommandSpec.create(), List.of()))),
           new Group("Connection", rows(EtcdctlOptions.addTo(CommandSpec.create()))));
 
   @Test

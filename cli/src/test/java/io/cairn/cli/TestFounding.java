@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli;
 
-import io.cairn.cli.command.ClusterFounding;
-import io.cairn.cli.command.ToolException;
 import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.directory.MemberIdentity;
+import io.cairn.operations.ClusterFounding;
+import io.cairn.operations.ToolException;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.DiskFile;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution;
 
-import io.cairn.cli.command.ClusterFounding;
-import io.cairn.cli.command.ToolException;
 import io.cairn.distribution.config.ClusterOptions;
 import io.cairn.distribution.config.ConfigException;
 import io.cairn.distribution.config.Configuration;
@@ -17,6 +15,8 @@ import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.member.Bootstrap;
 import io.cairn.member.InitialCluster;
 import io.cairn.member.StartRefusal;
+import io.cairn.operations.ClusterFounding;
+import io.cairn.operations.ToolException;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.consensus.ConsensusOptions;

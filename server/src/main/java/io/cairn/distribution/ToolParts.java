@@ -2,8 +2,6 @@
 package io.cairn.distribution;
 
 import io.cairn.archive.format.ArchiveKeys;
-import io.cairn.cli.command.BackendSource;
-import io.cairn.cli.command.ToolException;
 import io.cairn.distribution.config.ArchiveSettings;
 import io.cairn.distribution.config.ConfigException;
 import io.cairn.distribution.config.Configuration;
@@ -16,6 +14,8 @@ import io.cairn.distribution.plugins.Plugins;
 import io.cairn.environment.JsonEventLog;
 import io.cairn.environment.SystemTime;
 import io.cairn.environment.ThreadLanes;
+import io.cairn.operations.BackendSource;
+import io.cairn.operations.ToolException;
 import io.cairn.spi.decorator.StorageDecorator;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.plugin.Option;

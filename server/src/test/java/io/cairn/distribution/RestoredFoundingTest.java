@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.cairn.cli.command.ClusterFounding.Founders;
-import io.cairn.cli.command.ClusterFounding.Origin;
-import io.cairn.cli.command.ToolException;
 import io.cairn.environment.FileDisk;
 import io.cairn.kernel.cluster.MemberIds;
+import io.cairn.operations.ClusterFounding.Founders;
+import io.cairn.operations.ClusterFounding.Origin;
+import io.cairn.operations.ToolException;
 import io.cairn.spi.store.Member;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.archive;
 
-import io.cairn.cli.command.BackendSource;
-import io.cairn.cli.command.ClusterFounding;
+import io.cairn.operations.BackendSource;
+import io.cairn.operations.ClusterFounding;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -24,7 +24,7 @@ public final class ArchiveCommands {
     BiConsumer<String, CommandSpec> add =
         (name, command) ->
             group.addSubcommand(
-                name, OpenArchive.addOptions(command, arguments).addOption(help.get()));
+                name, ArchiveAccess.addOptions(command, arguments).addOption(help.get()));
     add.accept("export", ArchiveExportCommand.specification(backends));
     add.accept("get", ArchiveGetCommand.specification(backends));
     add.accept("list", ArchiveListCommand.specification(backends));

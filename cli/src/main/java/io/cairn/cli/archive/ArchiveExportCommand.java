@@ -6,12 +6,13 @@ import static io.cairn.spi.environment.EventLog.field;
 import io.cairn.archive.format.Point;
 import io.cairn.archive.replay.ArchiveReader;
 import io.cairn.archive.replay.ArchivedState;
-import io.cairn.cli.command.BackendSource;
 import io.cairn.cli.command.Command;
 import io.cairn.cli.command.Terminal;
-import io.cairn.cli.command.ToolException;
 import io.cairn.cli.snapshot.NewBackup;
 import io.cairn.cli.snapshot.ScratchEngine;
+import io.cairn.operations.BackendSource;
+import io.cairn.operations.ToolException;
+import io.cairn.operations.restore.OpenArchive;
 import io.cairn.spi.storage.StorageView;
 import java.time.Instant;
 import picocli.CommandLine.Model.CommandSpec;
@@ -31,14 +32,15 @@ final class ArchiveExportCommand implements Command {
             .describedAs(
                 "Exports an archived revision as a backup file, in the format of 'etcdctl snapshot"
                     + " save'.");
-    return ScratchEngine.addOptions(OpenArchive.Selectors.TO.addTo(export), "next to the file")
+    return ScratchEngine.addOptions(
+            ArchiveAccess.addSelectors(OpenArchive.Selectors.TO, export), "next to the file")
         .addPositional(NewBackup.argument());
   }
 
   @Override
   public void run(ParseResult arguments, Terminal terminal) throws ToolException {
     NewBackup backup = NewBackup.of(arguments);
-    OpenArchive.with(
+    ArchiveAccess.with(
         arguments,
         backends,
         terminal,
@@ -49,7 +51,7 @@ final class ArchiveExportCommand implements Command {
           try (ScratchEngine scratch =
                   new ScratchEngine(arguments, backends, backup.directory(), archive.log());
               ArchivedState state = archive.step("checking", () -> reader.open(point));
-              StorageView view = archive.restore(state, scratch)) {
+              StorageView view = ArchiveAccess.restore(archive, state, scratch)) {
             archive.reportDamage(reader);
             backup.write(view, archive.progress());
             archive

@@ -5,13 +5,14 @@ import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.archive.format.Point;
 import io.cairn.archive.replay.ArchiveReader;
-import io.cairn.cli.command.BackendSource;
 import io.cairn.cli.command.Command;
 import io.cairn.cli.command.GlobalOptions;
 import io.cairn.cli.command.ResultFormat;
 import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
-import io.cairn.cli.command.ToolException;
+import io.cairn.operations.BackendSource;
+import io.cairn.operations.ToolException;
+import io.cairn.operations.restore.OpenArchive;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValue;
@@ -44,8 +45,7 @@ final class ArchiveGetCommand implements Command {
         new ArchiveGetCommand(backends)
             .describedAs(
                 "Prints keys and values as they were at a time or a revision, without a restore.");
-    return OpenArchive.Selectors.AT
-        .addTo(get)
+    return ArchiveAccess.addSelectors(OpenArchive.Selectors.AT, get)
         .addPositional(
             PositionalParamSpec.builder()
                 .paramLabel("KEY")
@@ -65,7 +65,7 @@ final class ArchiveGetCommand implements Command {
     KeyRange range =
         arguments.matchedOptionValue(PREFIX, false) ? KeyRange.prefix(key) : KeyRange.single(key);
     boolean keysOnly = arguments.matchedOptionValue(KEYS_ONLY, false);
-    OpenArchive.with(
+    ArchiveAccess.with(
         arguments,
         backends,
         terminal,

@@ -4,12 +4,12 @@ package io.cairn.cli.archive;
 import io.cairn.archive.format.Segment;
 import io.cairn.archive.format.Timeline;
 import io.cairn.archive.replay.Catalog;
-import io.cairn.cli.command.BackendSource;
 import io.cairn.cli.command.Command;
 import io.cairn.cli.command.GlobalOptions;
 import io.cairn.cli.command.ResultFormat;
 import io.cairn.cli.command.Terminal;
-import io.cairn.cli.command.ToolException;
+import io.cairn.operations.BackendSource;
+import io.cairn.operations.ToolException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +38,7 @@ final class ArchiveListCommand implements Command {
   @Override
   public void run(ParseResult arguments, Terminal terminal) throws ToolException {
     boolean json = ResultFormat.isJson(GlobalOptions.writeOut(arguments));
-    OpenArchive.with(
+    ArchiveAccess.with(
         arguments,
         backends,
         terminal,

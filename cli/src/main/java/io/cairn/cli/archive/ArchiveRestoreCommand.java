@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.archive;
 
-import io.cairn.cli.command.BackendSource;
-import io.cairn.cli.command.ClusterFounding;
 import io.cairn.cli.command.Command;
-import io.cairn.cli.command.OptionValues;
 import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
-import io.cairn.cli.command.ToolException;
-import io.cairn.cli.member.RestoredMember;
+import io.cairn.cli.member.RestoredMemberOptions;
+import io.cairn.operations.BackendSource;
+import io.cairn.operations.ClusterFounding;
+import io.cairn.operations.ToolException;
+import io.cairn.operations.restore.ArchiveRestore;
+import io.cairn.operations.restore.OpenArchive;
+import io.cairn.operations.restore.RestoredMember;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
@@ -29,7 +31,8 @@ final class ArchiveRestoreCommand implements Command {
                 "Creates the data directory of a member of a new cluster from an archive. Restore"
                     + " the same revision for every member, each with its own name. Run it as the"
                     + " user that runs the server.");
-    return RestoredMember.addOptions(OpenArchive.Selectors.TO.addTo(restore))
+    return RestoredMemberOptions.addTo(
+            ArchiveAccess.addSelectors(OpenArchive.Selectors.TO, restore))
         .addOption(
             SharedOptions.text(
                 ArchiveRestore.BUMP,
@@ -41,15 +44,15 @@ final class ArchiveRestoreCommand implements Command {
 
   @Override
   public void run(ParseResult arguments, Terminal terminal) throws ToolException {
-    ArchiveRestore restore = new ArchiveRestore(OptionValues.of(arguments));
-    OpenArchive.with(
+    ArchiveRestore restore = new ArchiveRestore(SharedOptions.values(arguments));
+    ArchiveAccess.with(
         arguments,
         backends,
         terminal,
         archive -> {
           RestoredMember member =
               new RestoredMember(
-                  RestoredMember.Target.of(arguments),
+                  RestoredMemberOptions.target(arguments),
                   backends,
                   founding,
                   archive.log(),

@@ -7,15 +7,16 @@ import io.cairn.archive.format.Point;
 import io.cairn.archive.format.Timeline;
 import io.cairn.archive.replay.ArchiveReader;
 import io.cairn.archive.replay.ArchivedState;
-import io.cairn.cli.command.BackendSource;
 import io.cairn.cli.command.Command;
 import io.cairn.cli.command.GlobalOptions;
 import io.cairn.cli.command.ResultFormat;
 import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
-import io.cairn.cli.command.ToolException;
 import io.cairn.cli.snapshot.HashKvCommand;
 import io.cairn.cli.snapshot.ScratchEngine;
+import io.cairn.operations.BackendSource;
+import io.cairn.operations.ToolException;
+import io.cairn.operations.restore.OpenArchive;
 import io.cairn.restore.BackupHash;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.storage.StorageView;
@@ -45,7 +46,7 @@ final class ArchiveVerifyCommand implements Command {
                     + " hash that 'etcdctl endpoint hashkv' prints for it. A success is recorded in"
                     + " the archive.");
     return ScratchEngine.addOptions(
-            OpenArchive.Selectors.TO.addTo(verify), "the temporary directory")
+            ArchiveAccess.addSelectors(OpenArchive.Selectors.TO, verify), "the temporary directory")
         .addOption(
             SharedOptions.flag(ALL, "Also check objects that are not needed for this revision."));
   }
@@ -54,7 +55,7 @@ final class ArchiveVerifyCommand implements Command {
   public void run(ParseResult arguments, Terminal terminal) throws ToolException {
     Function<ResultFormat.Result, String> format =
         ResultFormat.of(GlobalOptions.writeOut(arguments));
-    OpenArchive.with(
+    ArchiveAccess.with(
         arguments,
         backends,
         terminal,
@@ -69,7 +70,7 @@ final class ArchiveVerifyCommand implements Command {
           try (ScratchEngine scratch =
                   new ScratchEngine(arguments, backends, temporary, archive.log());
               ArchivedState state = archive.step("checking", () -> reader.open(point));
-              StorageView view = archive.restore(state, scratch)) {
+              StorageView view = ArchiveAccess.restore(archive, state, scratch)) {
             result = result(state, state.hashKv(view));
           }
           List<String> damage =

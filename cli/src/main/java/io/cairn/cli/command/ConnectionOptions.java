@@ -4,6 +4,7 @@ package io.cairn.cli.command;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.ClientBuilder;
+import io.cairn.operations.ToolException;
 import io.cairn.spi.secret.SecretFile;
 import io.cairn.spi.store.Reason;
 import java.io.IOException;

@@ -4,6 +4,8 @@ package io.cairn.cli.command;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.ClientBuilder;
+import io.cairn.operations.OptionValues;
+import io.cairn.operations.ToolException;
 import io.cairn.spi.store.Reason;
 import io.cairn.tls.ClientContexts;
 import io.cairn.tls.TlsOptions.Credentials;
@@ -45,7 +47,7 @@ public final class EtcdctlOptions {
   private final Map<String, String> variables = new HashMap<>(System.getenv());
 
   public EtcdctlOptions(ParseResult arguments) throws ToolException {
-    OptionValues given = OptionValues.of(arguments);
+    OptionValues given = SharedOptions.values(arguments);
     for (String flag : FLAGS) {
       if (given.has("--" + flag)) {
         variables.put(

@@ -2,6 +2,7 @@
 package io.cairn.cli.command;
 
 import io.cairn.environment.GoDuration;
+import io.cairn.operations.ToolException;
 import java.util.List;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.command;
 
+import io.cairn.operations.ToolException;
 import io.cairn.spi.text.JsonString;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.command;
 
+import io.cairn.operations.OptionValues;
+import io.cairn.operations.ToolException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Model.OptionSpec;
@@ -31,7 +34,7 @@ public final class SharedOptions {
    * Parses an option as a non-negative integer. Returns {@code absent} if the option was not given.
    */
   public static long number(ParseResult arguments, String name, long absent) throws ToolException {
-    return OptionValues.of(arguments).number(name, absent);
+    return values(arguments).number(name, absent);
   }
 
   /** Creates a boolean option that never consumes the next argument, which may be a key. */
@@ -86,5 +89,13 @@ public final class SharedOptions {
   public static Optional<Path> path(ParseResult arguments, String name) {
     String given = arguments.matchedOptionValue(name, "");
     return given.isEmpty() ? Optional.empty() : Optional.of(Path.of(given));
+  }
+
+  /** Returns the options that a command was given. */
+  public static OptionValues values(ParseResult arguments) {
+    return OptionValues.parse(
+        arguments.matchedOptions().stream()
+            .map(option -> option.longestName() + "=" + Objects.toString(option.getValue(), ""))
+            .toList());
   }
 }

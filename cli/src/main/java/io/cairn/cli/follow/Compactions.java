@@ -3,7 +3,7 @@ package io.cairn.cli.follow;
 
 import static io.cairn.spi.environment.EventLog.field;
 
-import io.cairn.cli.command.ToolException;
+import io.cairn.operations.ToolException;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.ThreadSafe;
 

@@ -4,7 +4,7 @@ package io.cairn.cli.follow;
 import static io.cairn.spi.environment.EventLog.field;
 import static io.cairn.spi.store.Caller.LOCAL;
 
-import io.cairn.cli.command.ToolException;
+import io.cairn.operations.ToolException;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.store.MaintenanceService.KvHash;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.cairn.cli.follow;
 
 import static io.cairn.spi.store.Caller.LOCAL;
 
-import io.cairn.cli.command.ToolException;
+import io.cairn.operations.ToolException;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Compare;

@@ -4,11 +4,11 @@ package io.cairn.cli.follow;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cairn.cli.command.ConnectionOptions;
-import io.cairn.cli.command.ToolException;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.remote.Endpoint;
 import io.cairn.client.remote.PemFiles;
+import io.cairn.operations.ToolException;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.follow;
 
-import io.cairn.cli.command.ToolException;
 import io.cairn.client.remote.Endpoint;
+import io.cairn.operations.ToolException;
 import io.cairn.spi.store.Member;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.follow;
 
-import io.cairn.cli.command.ToolException;
+import io.cairn.operations.ToolException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

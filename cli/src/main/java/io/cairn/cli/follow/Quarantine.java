@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.follow;
 
-import io.cairn.cli.command.ToolException;
 import io.cairn.environment.Printable;
+import io.cairn.operations.ToolException;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyValue;

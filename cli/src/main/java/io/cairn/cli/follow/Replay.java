@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.follow;
 
-import io.cairn.cli.command.ToolException;
+import io.cairn.operations.ToolException;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Compare;
 import io.cairn.spi.store.KeyValue;

@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.cairn.cli.command.Command;
 import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
-import io.cairn.cli.command.ToolException;
+import io.cairn.operations.ToolException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.ConnectException;

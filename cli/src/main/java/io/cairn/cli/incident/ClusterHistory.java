@@ -3,8 +3,6 @@ package io.cairn.cli.incident;
 
 import io.cairn.archive.replay.HistoryVisitor;
 import io.cairn.cli.command.Responses;
-import io.cairn.cli.command.ToolException;
-import io.cairn.cli.inspection.Question;
 import io.cairn.client.CairnClient;
 import io.cairn.client.Entry;
 import io.cairn.client.Keys;
@@ -12,6 +10,8 @@ import io.cairn.client.Listing;
 import io.cairn.client.Watch;
 import io.cairn.client.remote.RemoteStore;
 import io.cairn.kernel.inspection.RevisionTimes;
+import io.cairn.operations.ToolException;
+import io.cairn.operations.inspection.Question;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;

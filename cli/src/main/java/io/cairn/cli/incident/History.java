@@ -2,13 +2,13 @@
 package io.cairn.cli.incident;
 
 import io.cairn.archive.replay.HistoryVisitor;
-import io.cairn.cli.archive.OpenArchive;
-import io.cairn.cli.command.BackendSource;
+import io.cairn.cli.archive.ArchiveAccess;
 import io.cairn.cli.command.Terminal;
-import io.cairn.cli.command.ToolException;
-import io.cairn.cli.snapshot.BackupFile;
 import io.cairn.kernel.inspection.RevisionTimes;
 import io.cairn.kernel.records.RevisionKey;
+import io.cairn.operations.BackendSource;
+import io.cairn.operations.ToolException;
+import io.cairn.operations.restore.BackupFile;
 import io.cairn.restore.RestoreSource;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.KeyValue;
@@ -71,13 +71,13 @@ interface History {
       implements History {
     @Override
     public long copyState(long revision, SavedKeys target) throws ToolException {
-      return OpenArchive.readState(
+      return ArchiveAccess.readState(
           arguments, backends, terminal, owner, state -> copy(state, keys, 0, target));
     }
 
     @Override
     public long replay(long from, long through, HistoryVisitor visitor) throws ToolException {
-      return OpenArchive.readHistory(
+      return ArchiveAccess.readHistory(
           arguments, backends, terminal, owner, reader -> reader.history(from, through, visitor));
     }
   }

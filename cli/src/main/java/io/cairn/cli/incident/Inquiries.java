@@ -3,11 +3,11 @@ package io.cairn.cli.incident;
 
 import io.cairn.cli.command.Responses;
 import io.cairn.cli.command.SharedOptions;
-import io.cairn.cli.command.ToolException;
-import io.cairn.cli.inspection.InspectionJson;
-import io.cairn.cli.inspection.Question;
 import io.cairn.client.CairnClient;
 import io.cairn.environment.Printable;
+import io.cairn.operations.ToolException;
+import io.cairn.operations.inspection.InspectionJson;
+import io.cairn.operations.inspection.Question;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.incident;
 
-import io.cairn.cli.command.ToolException;
 import io.cairn.environment.Printable;
+import io.cairn.operations.ToolException;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.Refusal;

@@ -2,8 +2,8 @@
 package io.cairn.cli.incident;
 
 import io.cairn.archive.replay.HistoryVisitor;
-import io.cairn.cli.command.ToolException;
 import io.cairn.client.CairnException;
+import io.cairn.operations.ToolException;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyValue;
 import io.cairn.spi.store.Reason;

@@ -3,8 +3,8 @@ package io.cairn.cli.incident;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.cairn.cli.command.ToolException;
 import io.cairn.environment.FileFailure;
+import io.cairn.operations.ToolException;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyValue;

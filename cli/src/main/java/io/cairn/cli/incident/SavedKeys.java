@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.incident;
 
-import io.cairn.cli.snapshot.BackupFile;
 import io.cairn.cli.snapshot.ScratchFile;
 import io.cairn.kernel.index.IndexCursor;
 import io.cairn.kernel.index.IndexReader;
 import io.cairn.kernel.index.KeyIndex;
+import io.cairn.operations.restore.BackupFile;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;

@@ -2,12 +2,12 @@
 package io.cairn.cli.incident;
 
 import io.cairn.archive.replay.HistoryVisitor;
-import io.cairn.cli.command.ToolException;
 import io.cairn.kernel.inspection.Bursts;
 import io.cairn.kernel.inspection.Changes;
 import io.cairn.kernel.inspection.Changes.Burst;
 import io.cairn.kernel.inspection.FootprintReader;
 import io.cairn.kernel.inspection.RevisionClock;
+import io.cairn.operations.ToolException;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyValue;

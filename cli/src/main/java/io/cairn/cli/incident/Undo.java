@@ -2,7 +2,7 @@
 package io.cairn.cli.incident;
 
 import io.cairn.cli.command.Responses;
-import io.cairn.cli.command.ToolException;
+import io.cairn.operations.ToolException;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;

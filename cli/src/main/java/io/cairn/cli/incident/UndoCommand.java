@@ -13,21 +13,21 @@ import static io.cairn.cli.incident.UndoOptions.REV;
 import static io.cairn.cli.incident.UndoOptions.REVERSE;
 import static io.cairn.cli.incident.UndoOptions.UNTIL;
 
-import io.cairn.cli.archive.OpenArchive;
-import io.cairn.cli.archive.TimeArgument;
-import io.cairn.cli.command.BackendSource;
+import io.cairn.cli.archive.ArchiveAccess;
 import io.cairn.cli.command.Command;
 import io.cairn.cli.command.EtcdctlOptions;
 import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
-import io.cairn.cli.command.ToolException;
-import io.cairn.cli.inspection.Question;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.environment.FileFailure;
 import io.cairn.environment.Printable;
 import io.cairn.kernel.inspection.Changes;
 import io.cairn.kernel.inspection.RevisionClock;
+import io.cairn.operations.BackendSource;
+import io.cairn.operations.ToolException;
+import io.cairn.operations.inspection.Question;
+import io.cairn.operations.restore.TimeArgument;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.Reason;
 import java.io.UncheckedIOException;
@@ -56,7 +56,7 @@ public final class UndoCommand implements Command {
             .describedAs(
                 "Lists the changes of a prefix, and puts keys back as they were. It writes only"
                     + " with --apply.");
-    OpenArchive.addOptions(EtcdctlOptions.addTo(undo), arguments);
+    ArchiveAccess.addOptions(EtcdctlOptions.addTo(undo), arguments);
     // A member's environment names its archive, so the variable alone must not select it.
     undo.remove(undo.findOption(ARCHIVE));
     undo.addOption(
@@ -186,7 +186,9 @@ public final class UndoCommand implements Command {
     }
     long revision =
         options.has(AT) && !options.has(ARCHIVE)
-            ? revisionAt(planner.cluster().client(), TimeArgument.of(options.arguments(), AT))
+            ? revisionAt(
+                planner.cluster().client(),
+                TimeArgument.of(options.arguments().matchedOptionValue(AT, ""), AT))
             : options.revision(REV);
     long until = options.revision(UNTIL);
     return options.has(REVERSE)

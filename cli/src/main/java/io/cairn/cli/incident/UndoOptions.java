@@ -2,7 +2,7 @@
 package io.cairn.cli.incident;
 
 import io.cairn.cli.command.SharedOptions;
-import io.cairn.cli.command.ToolException;
+import io.cairn.operations.ToolException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;

@@ -3,14 +3,11 @@ package io.cairn.cli.kine;
 
 import static io.cairn.spi.environment.EventLog.field;
 
-import io.cairn.cli.command.BackendSource;
 import io.cairn.cli.command.Command;
 import io.cairn.cli.command.ConnectionOptions;
 import io.cairn.cli.command.ConsoleLog;
-import io.cairn.cli.command.ProgressLine;
 import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
-import io.cairn.cli.command.ToolException;
 import io.cairn.cli.snapshot.NewBackup;
 import io.cairn.cli.snapshot.ScratchEngine;
 import io.cairn.cli.snapshot.ScratchFile;
@@ -18,6 +15,9 @@ import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.environment.FileFailure;
 import io.cairn.environment.SystemTime;
+import io.cairn.operations.BackendSource;
+import io.cairn.operations.ProgressLine;
+import io.cairn.operations.ToolException;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageView;

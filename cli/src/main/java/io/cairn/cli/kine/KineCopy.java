@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.kine;
 
-import io.cairn.cli.snapshot.BackupFile;
 import io.cairn.kernel.lease.LeaseRegistry;
 import io.cairn.kernel.records.RevisionKey;
+import io.cairn.operations.restore.BackupFile;
 import io.cairn.restore.RestoreSource;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.store.Alarm;

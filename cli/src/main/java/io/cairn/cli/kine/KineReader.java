@@ -3,8 +3,8 @@ package io.cairn.cli.kine;
 
 import static io.cairn.spi.store.Caller.LOCAL;
 
-import io.cairn.cli.command.ProgressLine;
-import io.cairn.cli.command.ToolException;
+import io.cairn.operations.ProgressLine;
+import io.cairn.operations.ToolException;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValue;

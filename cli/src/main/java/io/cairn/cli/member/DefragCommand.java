@@ -3,13 +3,13 @@ package io.cairn.cli.member;
 
 import static io.cairn.spi.environment.EventLog.field;
 
-import io.cairn.cli.command.BackendSource;
 import io.cairn.cli.command.Command;
 import io.cairn.cli.command.ConsoleLog;
 import io.cairn.cli.command.GlobalOptions;
 import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
-import io.cairn.cli.command.ToolException;
+import io.cairn.operations.BackendSource;
+import io.cairn.operations.ToolException;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageEngine;

@@ -3,15 +3,15 @@ package io.cairn.cli.member;
 
 import static io.cairn.cli.command.SharedOptions.text;
 
-import io.cairn.cli.command.BackendSource;
 import io.cairn.cli.command.Command;
 import io.cairn.cli.command.ConsoleLog;
 import io.cairn.cli.command.GlobalOptions;
-import io.cairn.cli.command.ProgressLine;
 import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
-import io.cairn.cli.command.ToolException;
 import io.cairn.environment.SystemTime;
+import io.cairn.operations.BackendSource;
+import io.cairn.operations.ProgressLine;
+import io.cairn.operations.ToolException;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.store.ApiVersion;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.member;
 
-import io.cairn.cli.command.BackendSource;
 import io.cairn.cli.command.LockTimeout;
-import io.cairn.cli.command.ProgressLine;
-import io.cairn.cli.command.ToolException;
 import io.cairn.kernel.directory.EngineSwap;
+import io.cairn.operations.BackendSource;
+import io.cairn.operations.ProgressLine;
+import io.cairn.operations.ToolException;
 import io.cairn.restore.migration.EngineCopy;
 import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageEngine;

@@ -2,17 +2,16 @@
 package io.cairn.cli.member;
 
 import io.cairn.cli.command.LockTimeout;
-import io.cairn.cli.command.ToolException;
 import io.cairn.environment.FileDisk;
 import io.cairn.environment.FileFailure;
 import io.cairn.kernel.directory.EngineSwap;
 import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.directory.MemberIdentity;
-import io.cairn.kernel.state.Tables;
+import io.cairn.operations.OfflineEngine;
+import io.cairn.operations.ToolException;
 import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
-import io.cairn.spi.storage.StorageOptions;
 import io.cairn.spi.storage.files.DirectoryLock;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -20,12 +19,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** The data directory of a member that is not running. */
-public final class StoppedMember {
-  /** The directory in which engines store their native libraries. */
-  static final String NATIVES = "natives";
-
-  private static final long ENGINE_BYTES = 64 << 20;
-
+final class StoppedMember {
   private final Path dataDir;
   private final FileDisk disk;
   private final MemberDirectory directory;
@@ -81,15 +75,6 @@ public final class StoppedMember {
 
   /** Opens the engine in a subdirectory of the data directory. */
   StorageEngine open(StorageBackend backend, String subdirectory) throws IOException {
-    return open(disk, backend, subdirectory);
-  }
-
-  /** Opens the engine in a subdirectory of the data directory {@code disk}. */
-  public static StorageEngine open(FileDisk disk, StorageBackend backend, String subdirectory)
-      throws IOException {
-    disk.createDirectories(NATIVES);
-    return backend.open(
-        new StorageOptions(
-            disk.resolve(subdirectory), Tables.ALL, ENGINE_BYTES, disk.resolve(NATIVES)));
+    return OfflineEngine.open(disk, backend, subdirectory);
   }
 }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.project;
 
-import io.cairn.cli.command.ToolException;
+import io.cairn.operations.StandardPlugin;
+import io.cairn.operations.ToolException;
 import io.cairn.spi.plugin.PluginDescriptor.Kind;
 import java.io.IOException;
 import java.util.List;

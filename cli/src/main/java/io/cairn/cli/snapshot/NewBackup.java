@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.snapshot;
 
-import io.cairn.cli.command.ProgressLine;
-import io.cairn.cli.command.ToolException;
 import io.cairn.environment.FileDisk;
 import io.cairn.kernel.backup.DatabaseContent;
 import io.cairn.kernel.backup.DatabaseFile;
+import io.cairn.operations.ProgressLine;
+import io.cairn.operations.ToolException;
 import io.cairn.spi.storage.StorageView;
 import java.io.IOException;
 import java.io.OutputStream;

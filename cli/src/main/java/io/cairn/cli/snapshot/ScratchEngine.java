@@ -3,14 +3,15 @@ package io.cairn.cli.snapshot;
 
 import static io.cairn.spi.environment.EventLog.field;
 
-import io.cairn.cli.command.BackendSource;
-import io.cairn.cli.command.ProgressLine;
 import io.cairn.cli.command.SharedOptions;
-import io.cairn.cli.command.ToolException;
-import io.cairn.cli.member.RestoredMember;
-import io.cairn.cli.member.StoppedMember;
+import io.cairn.cli.member.RestoredMemberOptions;
 import io.cairn.environment.FileDisk;
 import io.cairn.kernel.cluster.MemberChange;
+import io.cairn.operations.BackendSource;
+import io.cairn.operations.OfflineEngine;
+import io.cairn.operations.ProgressLine;
+import io.cairn.operations.ToolException;
+import io.cairn.operations.restore.RestoredMember;
 import io.cairn.restore.Restoration;
 import io.cairn.restore.RestoreSource;
 import io.cairn.spi.consensus.ConfigurationChange;
@@ -59,7 +60,7 @@ public final class ScratchEngine implements AutoCloseable {
       throws IOException, ToolException {
     this.backend =
         backends.require(
-            arguments.matchedOptionValue(RestoredMember.BACKEND, ""),
+            arguments.matchedOptionValue(RestoredMemberOptions.BACKEND, ""),
             SharedOptions.path(arguments, SharedOptions.PLUGINS_DIR));
     Path parent = SharedOptions.path(arguments, DIRECTORY).orElse(defaultParent).toAbsolutePath();
     if (!Files.isDirectory(parent)) {
@@ -79,7 +80,9 @@ public final class ScratchEngine implements AutoCloseable {
                 "Where a temporary copy of the store is kept; by default " + defaultParent + "."))
         .addOption(
             SharedOptions.text(
-                RestoredMember.BACKEND, "BACKEND", "The storage backend of the temporary copy."));
+                RestoredMemberOptions.BACKEND,
+                "BACKEND",
+                "The storage backend of the temporary copy."));
   }
 
   /** The directory, which may hold other temporary files too. */
@@ -91,7 +94,7 @@ public final class ScratchEngine implements AutoCloseable {
   public Restoration.Content fill(RestoreSource source) throws IOException {
     FileDisk disk = new FileDisk(directory);
     disk.createDirectories("engine");
-    StorageEngine opened = StoppedMember.open(disk, backend, "engine");
+    StorageEngine opened = OfflineEngine.open(disk, backend, "engine");
     engine = opened;
     return new Restoration(source, FOUNDERS, 0).fill(opened, (_, _) -> {});
   }

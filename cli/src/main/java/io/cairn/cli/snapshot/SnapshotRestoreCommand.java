@@ -4,17 +4,18 @@ package io.cairn.cli.snapshot;
 import static io.cairn.cli.command.SharedOptions.flag;
 import static io.cairn.cli.command.SharedOptions.text;
 
-import io.cairn.cli.command.BackendSource;
-import io.cairn.cli.command.ClusterFounding;
 import io.cairn.cli.command.Command;
 import io.cairn.cli.command.ConsoleLog;
-import io.cairn.cli.command.OptionValues;
-import io.cairn.cli.command.ProgressLine;
 import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
-import io.cairn.cli.command.ToolException;
-import io.cairn.cli.member.RestoredMember;
+import io.cairn.cli.member.RestoredMemberOptions;
 import io.cairn.environment.SystemTime;
+import io.cairn.operations.BackendSource;
+import io.cairn.operations.ClusterFounding;
+import io.cairn.operations.ProgressLine;
+import io.cairn.operations.ToolException;
+import io.cairn.operations.restore.RestoredMember;
+import io.cairn.operations.restore.SnapshotRestore;
 import io.cairn.spi.environment.EventLog;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
@@ -43,7 +44,7 @@ public final class SnapshotRestoreCommand implements Command {
                 "Creates the data directory of a member of a new cluster from a backup of Cairn or"
                     + " etcd. Restore the same file for every member, each with its own name. Run"
                     + " it as the user that runs the server.");
-    return RestoredMember.addOptions(restore)
+    return RestoredMemberOptions.addTo(restore)
         .addPositional(SnapshotArguments.file())
         .addOption(
             flag(
@@ -69,11 +70,13 @@ public final class SnapshotRestoreCommand implements Command {
       throw new ToolException(
           "snapshot restore requires exactly one argument", ToolException.ARGUMENTS);
     }
-    SnapshotRestore restore = new SnapshotRestore(files.getFirst(), OptionValues.of(arguments));
+    SnapshotRestore restore =
+        new SnapshotRestore(files.getFirst(), SharedOptions.values(arguments));
     EventLog log = new ConsoleLog(terminal.err());
     ProgressLine progress = new ProgressLine(terminal.err()::println, new SystemTime());
     RestoredMember member =
-        new RestoredMember(RestoredMember.Target.of(arguments), backends, founding, log, progress);
+        new RestoredMember(
+            RestoredMemberOptions.target(arguments), backends, founding, log, progress);
     restore.into(member, log, progress);
   }
 }

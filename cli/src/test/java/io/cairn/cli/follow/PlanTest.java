@@ -4,8 +4,8 @@ package io.cairn.cli.follow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cairn.cli.command.ToolException;
 import io.cairn.client.remote.Endpoint;
+import io.cairn.operations.ToolException;
 import io.cairn.spi.store.Member;
 import java.util.List;
 import java.util.stream.Stream;

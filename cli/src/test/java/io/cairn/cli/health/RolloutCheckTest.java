@@ -3,9 +3,9 @@ package io.cairn.cli.health;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cairn.cli.command.ToolException;
 import io.cairn.cli.health.RolloutCheck.Pod;
 import io.cairn.cli.health.RolloutCheck.State;
+import io.cairn.operations.ToolException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

@@ -4,10 +4,10 @@ package io.cairn.cli.incident;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.archive.replay.HistoryVisitor;
-import io.cairn.cli.command.ToolException;
 import io.cairn.kernel.inspection.Changes.Burst;
 import io.cairn.kernel.inspection.RevisionClock;
 import io.cairn.kernel.inspection.RevisionTimes;
+import io.cairn.operations.ToolException;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyValue;
 import java.util.List;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.BoolValue;
 import com.google.protobuf.util.JsonFormat;
-import io.cairn.cli.project.StandardPlugin;
 import io.cairn.distribution.Distribution;
 import io.cairn.distribution.plugins.Plugins;
+import io.cairn.operations.StandardPlugin;
 import io.cairn.spi.plugin.Plugin;
 import java.util.Collection;
 import java.util.List;

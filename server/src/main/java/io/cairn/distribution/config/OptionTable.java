@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.config;
 
-import io.cairn.cli.project.StandardPlugin;
 import io.cairn.distribution.audit.AuditOptions;
 import io.cairn.distribution.discovery.DiscoveryOptions;
 import io.cairn.distribution.option.OptionSection;
@@ -12,6 +11,7 @@ import io.cairn.distribution.plugins.Plugins;
 import io.cairn.distribution.process.LogOptions;
 import io.cairn.distribution.process.MemoryOptions;
 import io.cairn.distribution.tracing.TracingOptions;
+import io.cairn.operations.StandardPlugin;
 import io.cairn.spi.plugin.Option;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -3,9 +3,6 @@ package io.cairn.distribution.container;
 
 import static io.cairn.spi.environment.EventLog.field;
 
-import io.cairn.cli.command.BackendSource;
-import io.cairn.cli.command.ToolException;
-import io.cairn.cli.member.StoppedMember;
 import io.cairn.distribution.config.Configuration;
 import io.cairn.environment.FileDisk;
 import io.cairn.environment.FileFailure;
@@ -14,6 +11,9 @@ import io.cairn.kernel.directory.EngineSwap;
 import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.directory.SmallFile;
+import io.cairn.operations.BackendSource;
+import io.cairn.operations.OfflineEngine;
+import io.cairn.operations.ToolException;
 import io.cairn.restore.Seed;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.storage.StorageBackend;
@@ -107,7 +107,7 @@ record ClientAddress(Configuration values, FileDisk disk) {
       StorageBackend backend = backends.require(self.backend(), Optional.empty());
       try (DirectoryLock _ = DirectoryLock.acquire(disk.resolve(MemberDirectory.MEMBER));
           StorageEngine engine =
-              StoppedMember.open(disk, backend, new EngineSwap(disk, directory).current())) {
+              OfflineEngine.open(disk, backend, new EngineSwap(disk, directory).current())) {
         return findPublished(engine, self);
       }
     } catch (IOException | ToolException | StorageException | IllegalStateException e) {

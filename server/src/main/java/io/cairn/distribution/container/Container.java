@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.container;
 
-import io.cairn.cli.command.BackendSource;
 import io.cairn.distribution.config.Configuration;
 import io.cairn.environment.FileDisk;
 import io.cairn.environment.FileFailure;
 import io.cairn.member.StartRefusal;
+import io.cairn.operations.BackendSource;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.plugin.Option;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.inspection;
 
-import io.cairn.cli.inspection.Load;
+import io.cairn.operations.inspection.Load;
 import io.cairn.spi.environment.OnLane;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.inspection;
 
-import io.cairn.cli.inspection.InspectionJson;
-import io.cairn.cli.inspection.Load;
-import io.cairn.cli.inspection.Question;
 import io.cairn.kernel.Kernel;
 import io.cairn.kernel.inspection.Changes;
 import io.cairn.kernel.inspection.FootprintReader;
 import io.cairn.kernel.inspection.RevisionClock;
 import io.cairn.kernel.request.StoreFutures;
+import io.cairn.operations.inspection.InspectionJson;
+import io.cairn.operations.inspection.Load;
+import io.cairn.operations.inspection.Question;
 import io.cairn.spi.auth.Access;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.ThreadSafe;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.inspection;
 
-import io.cairn.cli.inspection.Load;
+import io.cairn.operations.inspection.Load;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Scheduler;

@@ -3,10 +3,10 @@ package io.cairn.distribution.inspection;
 
 import static io.cairn.spi.environment.EventLog.field;
 
-import io.cairn.cli.inspection.Load;
 import io.cairn.distribution.requests.PacedCalls;
 import io.cairn.environment.Printable;
 import io.cairn.kernel.request.StoreFutures;
+import io.cairn.operations.inspection.Load;
 import io.cairn.spi.auth.AccessPlugin;
 import io.cairn.spi.auth.AccessView;
 import io.cairn.spi.auth.Identity;

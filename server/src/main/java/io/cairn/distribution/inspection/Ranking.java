@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.inspection;
 
-import io.cairn.cli.inspection.Load.Cost;
-import io.cairn.cli.inspection.Load.Order;
-import io.cairn.cli.inspection.Load.Row;
+import io.cairn.operations.inspection.Load.Cost;
+import io.cairn.operations.inspection.Load.Order;
+import io.cairn.operations.inspection.Load.Row;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.inspection;
 
-import io.cairn.cli.inspection.Load;
+import io.cairn.operations.inspection.Load;
 import io.cairn.spi.store.Bytes;
 
 /** A request that has ended, with its client and its cost. */

@@ -3,7 +3,7 @@ package io.cairn.distribution.inspection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.cli.inspection.Load;
+import io.cairn.operations.inspection.Load;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.virtualtime.VirtualTime;

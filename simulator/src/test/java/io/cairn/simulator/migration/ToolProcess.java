@@ -3,9 +3,9 @@ package io.cairn.simulator.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.cairn.cli.command.ToolException;
 import io.cairn.cli.follow.Access;
 import io.cairn.cli.follow.Follower;
+import io.cairn.operations.ToolException;
 import io.cairn.virtualtime.VirtualLog;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

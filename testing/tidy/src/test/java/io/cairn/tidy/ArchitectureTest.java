@@ -37,6 +37,7 @@ final class ArchitectureTest {
           new Row("ONLY_ASSEMBLERS_NAME_PLUGINS", ModuleRules.ONLY_ASSEMBLERS_NAME_PLUGINS),
           new Row("OUTSIDE_ONLY_THROUGH_ENVIRONMENT", CodeRules.OUTSIDE_ONLY_THROUGH_ENVIRONMENT),
           new Row("PLUGINS_KNOW_ONLY_THE_SPI", ModuleRules.PLUGINS_KNOW_ONLY_THE_SPI),
+          new Row("SERVER_KNOWS_NO_TOOL", ModuleRules.SERVER_KNOWS_NO_TOOL),
           new Row("SPI_IS_SELF_CONTAINED", ModuleRules.SPI_IS_SELF_CONTAINED),
           new Row("SPI_STATES_ITS_THREADING", ModuleRules.SPI_STATES_ITS_THREADING));
 

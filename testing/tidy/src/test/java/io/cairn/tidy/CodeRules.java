@@ -40,6 +40,7 @@ final class CodeRules {
     "..io.cairn.grpctls..",
     "..io.cairn.http2..",
     "..io.cairn.junit..",
+    "..io.cairn.operations..",
     "..io.cairn.packaging..",
     "..io.cairn.simulator.command..",
     "..io.cairn.simulator.engines..",

@@ -96,6 +96,17 @@ final class ModuleRules {
           .should(dependOnlyOnModulesWhere("are not plugins", (from, to) -> !isPlugin(to)))
           .because("what is chosen by configuration must not be wired in by name");
 
+  static final ArchRule SERVER_KNOWS_NO_TOOL =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("..io.cairn.cli..")
+          .and()
+          .doNotHaveFullyQualifiedName("io.cairn.distribution.UtlMain")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("..io.cairn.cli..")
+          .because("a change to a command must not be able to break a member");
+
   static final ArchRule CONSENSUS_KNOWS_NO_TRANSPORT =
       noClasses()
           .that()

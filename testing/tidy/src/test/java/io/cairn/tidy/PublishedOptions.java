@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.cli.Cairnutl;
-import io.cairn.cli.command.BackendSource;
-import io.cairn.cli.command.ClusterFounding;
 import io.cairn.cli.command.Terminal;
 import io.cairn.client.CairnClient;
 import io.cairn.client.ClientBuilder;
@@ -14,6 +12,8 @@ import io.cairn.distribution.Distribution;
 import io.cairn.distribution.config.Configuration;
 import io.cairn.distribution.plugins.Plugins;
 import io.cairn.junit.CairnStore;
+import io.cairn.operations.BackendSource;
+import io.cairn.operations.ClusterFounding;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.lang.reflect.Field;

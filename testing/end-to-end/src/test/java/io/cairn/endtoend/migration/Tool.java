@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.backendmemory.MemoryBackend;
 import io.cairn.cli.Cairnutl;
-import io.cairn.cli.command.ClusterFounding;
 import io.cairn.cli.command.Terminal;
 import io.cairn.endtoend.Eventually;
+import io.cairn.operations.ClusterFounding;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.lang.reflect.Proxy;

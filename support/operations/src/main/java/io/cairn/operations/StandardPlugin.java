@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.project;
+package io.cairn.operations;
 
 import io.cairn.spi.plugin.PluginDescriptor.Kind;
 import java.util.List;
@@ -48,11 +48,11 @@ public record StandardPlugin(String name, Kind kind, String artifact, String opt
         .findFirst();
   }
 
-  static Optional<StandardPlugin> find(String name) {
+  public static Optional<StandardPlugin> find(String name) {
     return ALL.stream().filter(each -> each.name.equals(name)).findFirst();
   }
 
-  static List<String> names() {
+  public static List<String> names() {
     return ALL.stream().map(StandardPlugin::name).toList();
   }
 }

@@ -1,14 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.member;
+package io.cairn.operations.restore;
 
-import static io.cairn.cli.command.SharedOptions.text;
 import static io.cairn.spi.environment.EventLog.field;
 
-import io.cairn.cli.command.BackendSource;
-import io.cairn.cli.command.ClusterFounding;
-import io.cairn.cli.command.ProgressLine;
-import io.cairn.cli.command.SharedOptions;
-import io.cairn.cli.command.ToolException;
 import io.cairn.environment.EtcdFiles;
 import io.cairn.environment.FileDisk;
 import io.cairn.environment.FileFailure;
@@ -18,6 +12,11 @@ import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.directory.NewDirectory;
 import io.cairn.kernel.snapshot.BulkLoader;
+import io.cairn.operations.BackendSource;
+import io.cairn.operations.ClusterFounding;
+import io.cairn.operations.OfflineEngine;
+import io.cairn.operations.ProgressLine;
+import io.cairn.operations.ToolException;
 import io.cairn.restore.Restoration;
 import io.cairn.restore.RestoredRows;
 import io.cairn.spi.consensus.AppliedPoint;
@@ -36,8 +35,6 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParseResult;
 
 /**
  * Creates the data directory for a member of a restored cluster. If the restore fails with an
@@ -45,19 +42,6 @@ import picocli.CommandLine.ParseResult;
  * the server refuses to start with it ({@link NewDirectory}).
  */
 public final class RestoredMember {
-  public static final String BACKEND = "--backend";
-
-  private static final String CONSENSUS = "--consensus";
-  private static final String WAL_DIR = "--wal-dir";
-  private static final String NAME = "--name";
-  private static final String NAME_DEFAULT = "default";
-  private static final String CLUSTER = "--initial-cluster";
-  private static final String CLUSTER_DEFAULT = "default=http://localhost:2380";
-  private static final String TOKEN = "--initial-cluster-token";
-  private static final String TOKEN_DEFAULT = "etcd-cluster";
-  private static final String ADVERTISED = "--initial-advertise-peer-urls";
-  private static final String ADVERTISED_DEFAULT = "http://localhost:2380";
-
   /** Writes the restored content. */
   @FunctionalInterface
   public interface Filling {
@@ -85,23 +69,7 @@ public final class RestoredMember {
       Optional<Path> walDir,
       String backend,
       String consensus,
-      Optional<Path> pluginsDir) {
-    /** Reads the options of {@link RestoredMember#addOptions}. */
-    public static Target of(ParseResult arguments) {
-      String name = arguments.matchedOptionValue(NAME, NAME_DEFAULT);
-      return new Target(
-          new ClusterFounding.Origin(
-              name,
-              arguments.matchedOptionValue(CLUSTER, CLUSTER_DEFAULT),
-              arguments.matchedOptionValue(TOKEN, TOKEN_DEFAULT),
-              arguments.matchedOptionValue(ADVERTISED, ADVERTISED_DEFAULT)),
-          SharedOptions.path(arguments, SharedOptions.DATA_DIR).orElse(Path.of(name + ".etcd")),
-          SharedOptions.path(arguments, WAL_DIR),
-          arguments.matchedOptionValue(BACKEND, ""),
-          arguments.matchedOptionValue(CONSENSUS, ""),
-          SharedOptions.path(arguments, SharedOptions.PLUGINS_DIR));
-    }
-  }
+      Optional<Path> pluginsDir) {}
 
   /** Validates {@code target}. The directory is not created yet. */
   public RestoredMember(
@@ -126,31 +94,6 @@ public final class RestoredMember {
       refuseContent("wal-dir", walDir.get());
       founding.checkPlace("wal-dir", walDir.get(), log);
     }
-  }
-
-  /** Adds the options that describe the member. */
-  public static CommandSpec addOptions(CommandSpec command) {
-    return command
-        .addOption(
-            text(SharedOptions.DATA_DIR, "DIR", "The directory to create; default <name>.etcd."))
-        .addOption(text(WAL_DIR, "DIR", "The directory of the write-ahead log."))
-        .addOption(text(NAME, "NAME", "The member's name; default '" + NAME_DEFAULT + "'."))
-        .addOption(
-            text(
-                CLUSTER,
-                "NAME=URL,...",
-                "All members of the new cluster;%ndefault '" + CLUSTER_DEFAULT + "'."))
-        .addOption(
-            text(TOKEN, "TOKEN", "The new cluster's token; default '" + TOKEN_DEFAULT + "'."))
-        .addOption(
-            text(
-                ADVERTISED,
-                "URL,...",
-                "The member's own peer URLs;%ndefault '" + ADVERTISED_DEFAULT + "'."))
-        .addOption(
-            text(CONSENSUS, "ENGINE", "The consensus engine; by default, the server's default."))
-        .addOption(
-            text(BACKEND, "BACKEND", "The storage backend; by default, the server's default."));
   }
 
   /**
@@ -301,7 +244,7 @@ public final class RestoredMember {
   private void discard(boolean existed, boolean makesWalDir, Exception failure) {
     try {
       newDirectory().discard();
-      remove(StoppedMember.NATIVES);
+      remove(OfflineEngine.NATIVES);
       if (!existed) {
         disk.remove("");
       }
@@ -325,11 +268,11 @@ public final class RestoredMember {
       comparing.end();
       return content;
     }
-    try (StorageEngine engine = StoppedMember.open(disk, backend, directory)) {
+    try (StorageEngine engine = OfflineEngine.open(disk, backend, directory)) {
       content = filling.fill(BulkLoader.Target.of(engine));
     }
     // Reopen the engine, so that the comparison sees what the member will see at its first start.
-    try (StorageEngine engine = StoppedMember.open(disk, backend, directory)) {
+    try (StorageEngine engine = OfflineEngine.open(disk, backend, directory)) {
       compare(engine, content, directory, progress);
     }
     return content;

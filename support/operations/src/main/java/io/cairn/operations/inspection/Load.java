@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.inspection;
+package io.cairn.operations.inspection;
 
 import io.cairn.spi.store.Bytes;
 import java.util.List;

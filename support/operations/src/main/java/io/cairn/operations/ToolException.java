@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.command;
+package io.cairn.operations;
 
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** Thrown when a tool fails. The message is a single line that gives the cause and the remedy. */
 public class ToolException extends Exception {
   /** The exit code for an unknown output format. */
-  static final int FORMAT = 4;
+  public static final int FORMAT = 4;
 
   /** The exit code for invalid arguments. */
   public static final int ARGUMENTS = 128;

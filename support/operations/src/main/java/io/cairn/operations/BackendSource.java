@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.command;
+package io.cairn.operations;
 
 import io.cairn.archive.format.ArchiveKeys;
 import io.cairn.spi.archive.ObjectStore;

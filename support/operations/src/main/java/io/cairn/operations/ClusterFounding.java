@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.command;
+package io.cairn.operations;
 
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.spi.consensus.AppliedPoint;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.snapshot;
+package io.cairn.operations.restore;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 

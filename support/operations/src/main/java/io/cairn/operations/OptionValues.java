@@ -1,28 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.command;
+package io.cairn.operations;
 
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.ParseResult;
 
 /** The options of an operation, by their names with hyphens. The last of repeated values wins. */
 public final class OptionValues {
   private final Map<String, @Nullable String> values = new HashMap<>();
 
   private OptionValues() {}
-
-  /** Takes the options of a command. */
-  public static OptionValues of(ParseResult arguments) {
-    OptionValues options = new OptionValues();
-    for (OptionSpec option : arguments.matchedOptions()) {
-      options.values.put(option.longestName(), Objects.toString(option.getValue(), ""));
-    }
-    return options;
-  }
 
   /** Reads entries of the form {@code --name} or {@code --name=value}. */
   public static OptionValues parse(List<String> entries) {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.snapshot;
+package io.cairn.operations.restore;
 
-import io.cairn.cli.command.ToolException;
 import io.cairn.kernel.backup.DatabaseBytes;
 import io.cairn.kernel.backup.DatabaseReader;
+import io.cairn.operations.ToolException;
 import io.cairn.restore.Backup;
 import java.io.EOFException;
 import java.io.IOException;
@@ -44,7 +44,7 @@ public final class BackupFile implements DatabaseBytes, AutoCloseable {
     }
   }
 
-  static BackupFile open(String file) throws ToolException {
+  public static BackupFile open(String file) throws ToolException {
     Path path = Path.of(file);
     if (Files.isDirectory(path)) {
       throw new ToolException("open " + file + ": is a directory; specify a backup file");
@@ -71,7 +71,7 @@ public final class BackupFile implements DatabaseBytes, AutoCloseable {
   /**
    * Replaces the progress listener. After each read, the listener receives the size of that read.
    */
-  void onRead(LongConsumer listener) {
+  public void onRead(LongConsumer listener) {
     reads = listener;
   }
 

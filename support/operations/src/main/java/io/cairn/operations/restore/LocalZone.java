@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.archive;
+package io.cairn.operations.restore;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.inspection;
+package io.cairn.operations.inspection;
 
 import com.google.gson.FieldNamingPolicy;
 import com.google.gson.Gson;

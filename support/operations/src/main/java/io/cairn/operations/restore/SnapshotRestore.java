@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.snapshot;
+package io.cairn.operations.restore;
 
 import static io.cairn.spi.environment.EventLog.field;
 
-import io.cairn.cli.command.OptionValues;
-import io.cairn.cli.command.ProgressLine;
-import io.cairn.cli.command.ToolException;
-import io.cairn.cli.member.RestoredMember;
 import io.cairn.environment.FileFailure;
 import io.cairn.kernel.backup.BackupException;
 import io.cairn.kernel.backup.DatabaseReader;
+import io.cairn.operations.OptionValues;
+import io.cairn.operations.ProgressLine;
+import io.cairn.operations.ToolException;
 import io.cairn.restore.Backup;
 import io.cairn.restore.Restoration;
 import io.cairn.spi.environment.EventLog;
@@ -21,9 +20,9 @@ import java.nio.file.attribute.FileTime;
 
 /** Restores a backup file, for {@code cairnutl} and for the server's first start. */
 public final class SnapshotRestore {
-  static final String SKIP_HASH_CHECK = "--skip-hash-check";
-  static final String BUMP = "--bump-revision";
-  static final String MARK_COMPACTED = "--mark-compacted";
+  public static final String SKIP_HASH_CHECK = "--skip-hash-check";
+  public static final String BUMP = "--bump-revision";
+  public static final String MARK_COMPACTED = "--mark-compacted";
 
   private final String path;
   private final long bump;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.command;
+package io.cairn.operations;
 
 import io.cairn.spi.environment.TimeSource;
 import java.util.Locale;

@@ -5,6 +5,6 @@
  * exchange them too.
  */
 @NullMarked
-package io.cairn.cli.inspection;
+package io.cairn.operations.inspection;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli;
+package io.cairn.operations;
 
 import io.cairn.environment.TypedText;
 import java.io.FilterOutputStream;
@@ -47,7 +47,7 @@ public final class SecretFilter extends FilterOutputStream {
   }
 
   /** Returns a stream that filters each printed string on its way to {@code target}. */
-  static PrintStream around(PrintStream target, List<String> arguments) {
+  public static PrintStream around(PrintStream target, List<String> arguments) {
     return new PrintStream(new SecretFilter(target, arguments), true, target.charset());
   }
 

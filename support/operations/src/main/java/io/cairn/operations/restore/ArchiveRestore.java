@@ -1,20 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.archive;
+package io.cairn.operations.restore;
 
 import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.archive.replay.ArchiveReader;
 import io.cairn.archive.replay.ArchivedState;
-import io.cairn.cli.command.OptionValues;
-import io.cairn.cli.command.ToolException;
-import io.cairn.cli.member.RestoredMember;
+import io.cairn.operations.OptionValues;
+import io.cairn.operations.ToolException;
 import io.cairn.restore.Restoration;
 import java.io.IOException;
 import java.time.Instant;
 
 /** Restores an archived state, for {@code cairnutl} and for the server's first start. */
 public final class ArchiveRestore {
-  static final String BUMP = "--bump-revision";
+  public static final String BUMP = "--bump-revision";
 
   private final long givenBump;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.archive;
+package io.cairn.operations.restore;
 
-import io.cairn.cli.command.ToolException;
+import io.cairn.operations.ToolException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -14,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import picocli.CommandLine.ParseResult;
 
 /**
  * Parses a time in human-readable form. A string that could mean more than one instant is refused.
@@ -34,11 +33,7 @@ public final class TimeArgument {
   private TimeArgument() {}
 
   /** Parses the value of an option. */
-  public static Instant of(ParseResult arguments, String option) throws ToolException {
-    return of(arguments.matchedOptionValue(option, ""), option);
-  }
-
-  static Instant of(String given, String option) throws ToolException {
+  public static Instant of(String given, String option) throws ToolException {
     try {
       return parse(
           given, Instant.now().truncatedTo(ChronoUnit.MILLIS), () -> LocalZone.of(System.getenv()));
