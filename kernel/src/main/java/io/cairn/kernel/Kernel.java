@@ -140,7 +140,6 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   }
 
   private final Replica replica;
-  private final Consensus consensus;
   private final MemoryAdmission admission;
   private final KvFacade kv;
   private final PeerInspection peerInspection;
@@ -150,7 +149,6 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   private final ClusterFacade cluster;
   private final MaintenanceFacade maintenance;
   private final MemberLifecycle memberLifecycle;
-  private final AutoCompaction autoCompaction;
   private final HistoryComparison historyComparison;
   private final CorruptionAlarm corruptionAlarm;
   private final MetricSource metrics;
@@ -158,6 +156,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   private final Rng rng;
   private final AvailabilityMonitor availability;
   private final Optional<Scrub> scrub;
+  private final Lifecycle lifecycle;
 
   /**
    * Recovers the state of the engine, which may take as long as reading the whole engine.
@@ -180,7 +179,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   private Kernel(
       KernelOptions options, Policy policy, Parts parts, Environment environment, Replica replica) {
     this.replica = replica;
-    this.consensus = parts.consensus();
+    Consensus consensus = parts.consensus();
     Scheduler scheduler = environment.scheduler();
     Lane background = replica.background;
     StatePublisher statePublisher = replica.statePublisher;
@@ -303,7 +302,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
         new HistoryComparison(context, maintenance, replica.members, calls, replica.whenDamaged);
     this.corruptionAlarm = new CorruptionAlarm(context, replica.alarms);
     calls.serve(this::serve);
-    this.autoCompaction =
+    AutoCompaction autoCompaction =
         new AutoCompaction(
             options.retention(),
             statePublisher,
@@ -320,6 +319,33 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
             ? Optional.of(new Scrub(context, replica.flush, policy.scrubNanos()))
             : Optional.empty();
     policy.clients().ifPresent(clients -> shareHeap(clients, parts.access()));
+    this.lifecycle = listParts(consensus, autoCompaction);
+  }
+
+  /** Lists the parts in the order in which they start. They stop in the reverse order. */
+  private Lifecycle listParts(Consensus consensus, AutoCompaction autoCompaction) {
+    Lifecycle parts = new Lifecycle();
+    parts.add(() -> replica.start(maintenance::beforeFreeing), replica::stop);
+    // Long reads need the background lane to close their views, and it stops before close().
+    parts.onStop(() -> {
+      var _ = maintenance.stop();
+    });
+    // Leases and watches must see every entry that consensus applies.
+    parts.onStop(lease::close);
+    parts.onStop(watch::close);
+    parts.onStart(memberLifecycle::prepare);
+    parts.add(() -> consensus.start(replica.machine), consensus::stop);
+    parts.onStart(replica.transfers::start);
+    parts.onStart(lease::start);
+    parts.onStop(cluster::stop);
+    parts.onStop(corruptionAlarm::stop);
+    parts.add(historyComparison::start, historyComparison::stop);
+    parts.add(autoCompaction::start, autoCompaction::stop);
+    parts.onStop(memberLifecycle::stop);
+    scrub.ifPresent(each -> parts.add(() -> each.start(rng.split("scrub")), each::stop));
+    parts.onStop(replica.whenDamaged::stop);
+    parts.add(availability::start, availability::stop);
+    return parts;
   }
 
   /**
@@ -329,7 +355,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
    *     The member can then serve clients
    */
   public CompletionStage<Void> start() {
-    startServices();
+    lifecycle.start();
     return memberLifecycle.start();
   }
 
@@ -338,20 +364,8 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
    * needs no majority}. The member first adds itself to the cluster with these peer URLs.
    */
   public CompletionStage<Void> startAndRegister(List<String> peerUrls) {
-    startServices();
+    lifecycle.start();
     return memberLifecycle.register(peerUrls);
-  }
-
-  private void startServices() {
-    scrub.ifPresent(each -> each.start(rng.split("scrub")));
-    replica.start(maintenance::beforeFreeing);
-    memberLifecycle.prepare();
-    consensus.start(replica.machine);
-    replica.transfers.start();
-    lease.start();
-    availability.start();
-    autoCompaction.start();
-    historyComparison.start();
   }
 
   /**
@@ -427,21 +441,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
 
   /** Stops consensus, and makes all applied entries durable in the engine. */
   public void stop() {
-    availability.stop();
-    replica.whenDamaged.stop();
-    scrub.ifPresent(Scrub::stop);
-    memberLifecycle.stop();
-    autoCompaction.stop();
-    historyComparison.stop();
-    corruptionAlarm.stop();
-    cluster.stop();
-    consensus.stop();
-    watch.close();
-    lease.close();
-    // Cancel long-running reads here rather than in close(). They need the background lane to close
-    // their engine views, and that lane stops before close() is called.
-    var _ = maintenance.stop();
-    replica.stop();
+    lifecycle.stop();
   }
 
   /** Releases all resources. All reads must have finished. */
