@@ -14,6 +14,7 @@ FROM ${SHELL_BASE} AS shell
 
 FROM ${BASE}
 COPY --from=shell /usr/bin/dash /bin/sh
+COPY --from=shell /usr/lib/locale/C.utf8 /usr/lib/locale/C.utf8
 COPY --from=build /cairn/LICENSE /opt/cairn/LICENSE
 COPY --from=build /cairn/NOTICE /opt/cairn/NOTICE
 COPY --from=build /cairn/share/THIRD-PARTY.txt /opt/cairn/share/THIRD-PARTY.txt

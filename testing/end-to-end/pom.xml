@@ -118,6 +118,9 @@
             <configuration>
               <!-- A test that -Dit.test selects belongs to only one of the two executions. -->
               <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+              <environmentVariables>
+                <LC_ALL>C.UTF-8</LC_ALL>
+              </environmentVariables>
             </configuration>
             <executions>
               <execution>

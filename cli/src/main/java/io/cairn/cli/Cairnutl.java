@@ -66,6 +66,9 @@ public final class Cairnutl {
     Terminal filtered =
         new Terminal(terminal.out(), SecretFilter.around(terminal.err(), arguments));
     try {
+      for (int i = 0; i < arguments.size(); i++) {
+        ToolException.requireDecoded("argument " + (i + 1), arguments.get(i));
+      }
       return execute(
           line.parseArgs(ArgumentOrder.commandsFirst(root, arguments).toArray(String[]::new)),
           filtered);

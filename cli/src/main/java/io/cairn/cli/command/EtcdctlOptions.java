@@ -27,6 +27,7 @@ public final class EtcdctlOptions {
   private static final String ENDPOINTS = "ETCDCTL_ENDPOINTS";
   private static final String LOOPBACK = "127.0.0.1";
   private static final String ENDPOINTS_DEFAULT = LOOPBACK + ":2379";
+  private static final String USER = "ETCDCTL_USER";
   private static final String PASSWORD = "ETCDCTL_PASSWORD";
   private static final String CERT = "ETCDCTL_CERT";
   private static final String KEY = "ETCDCTL_KEY";
@@ -99,6 +100,9 @@ public final class EtcdctlOptions {
   /** Connects to one of the {@link #urls}. */
   public CairnClient connect(String url) throws ToolException {
     promptForPassword();
+    for (String variable : List.of(USER, PASSWORD)) {
+      ToolException.requireDecoded(variable, valueOf(variable));
+    }
     List<String> urls =
         Stream.of(url.split(",", -1)).filter(each -> !each.isEmpty()).map(this::completed).toList();
     Map<String, String> settings = new HashMap<>(variables);
@@ -153,7 +157,7 @@ public final class EtcdctlOptions {
 
   /** As etcdctl does, asks for the password if only the name of a user is given. */
   private void promptForPassword() throws ToolException {
-    String user = valueOf("ETCDCTL_USER");
+    String user = valueOf(USER);
     if (user.isEmpty() || user.contains(":") || !valueOf(PASSWORD).isEmpty()) {
       return;
     }

@@ -36,11 +36,15 @@ final class Secrets {
     this.table = table;
   }
 
-  /** Refuses the values that are misplaced secrets. */
+  /** Refuses the values that are misplaced secrets, or that could not be decoded. */
   void screen(Map<String, String> given) {
     ConfigErrors errors = new ConfigErrors();
     for (Option option : table.all()) {
       String value = given.get(option.name());
+      if (value != null) {
+        TypedText.findDecodingError("the value of --" + option.name(), value)
+            .ifPresent(error -> errors.add(ConfigException.invalid(error)));
+      }
       // Another author's option may take a password without being declared as secret.
       if (value != null
           && table.isOwn(option)

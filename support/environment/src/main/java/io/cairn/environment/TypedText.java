@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -51,6 +52,21 @@ public final class TypedText {
   private static final Pattern JOINED = Pattern.compile("(?is)(?<=password|secret|[-_]file).{6,}");
 
   private TypedText() {}
+
+  /**
+   * Returns the error for an argument or variable that the JVM could not decode. It replaces each
+   * such byte with U+FFFD, so that many different passwords would become the same one.
+   *
+   * @param what names the argument or variable
+   */
+  public static Optional<String> findDecodingError(String what, String text) {
+    return text.indexOf('\uFFFD') < 0
+        ? Optional.empty()
+        : Optional.of(
+            what
+                + " has bytes that could not be decoded; give it in UTF-8, and check that the"
+                + " system has the locale C.UTF-8");
+  }
 
   /** Whether the text has the form of a password in a URL or a setting, or of a private key. */
   public static boolean hasSecret(String text) {

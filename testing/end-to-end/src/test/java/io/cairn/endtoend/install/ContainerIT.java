@@ -23,6 +23,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Concurrent
 final class ContainerIT {
   private static final int SIGTERM_EXIT = 128 + 15;
+  private static final String PASSWORD = "Grüße";
+
+  /** What Java makes of that password in a wrong encoding. */
+  private static final String UNDECODED = "Gr\uFFFD\uFFFDe";
 
   @TempDir Path folder;
 
@@ -104,14 +108,20 @@ final class ContainerIT {
         .singleElement()
         .asString()
         .contains("is empty");
-    variables.set(0, "ETCD_ROOT_PASSWORD=first");
+    variables.set(0, "ETCD_ROOT_PASSWORD=" + UNDECODED);
+    assertThat(run(image.service(volume, "/bitnami/etcd", variables)).lines())
+        .singleElement()
+        .asString()
+        .contains("--root-password", "UTF-8");
+    variables.set(0, "ETCD_ROOT_PASSWORD=" + PASSWORD);
+    variables.add("ETCD_WAL_DIR=/bitnami/etcd/bücher");
     List<String> health =
         image.command(
             volume,
             "etcdctl",
             "--endpoints",
             url,
-            "--user=root:first",
+            "--user=root:" + PASSWORD,
             "endpoint",
             "health",
             "--cluster");
@@ -127,6 +137,12 @@ final class ContainerIT {
       assertThat(volume.resolve("data/member/FORMAT")).exists();
       assertThat(volume.resolve("data/member/LISTEN")).exists();
       assertThat(new Etcdctl(url).run("", "get", "a").output()).contains("user name is empty");
+      assertThat(volume.resolve("bücher")).isNotEmptyDirectory();
+      assertThat(new Etcdctl(url).run("", "--user=root:" + PASSWORD, "get", "a").exitCode())
+          .isZero();
+      String undecoded = "ETCDCTL_USER=root:" + UNDECODED + " etcdctl endpoint health";
+      assertThat(run(image.command(volume, "sh", "-c", undecoded)).lines())
+          .anyMatch(line -> line.matches(".*ETCDCTL_USER.*UTF-8.*"));
       assertThat(run(health)).isEqualTo(new ServerProcess.Ended(0, List.of(url + " is healthy")));
       health.add("--write-out=json");
       assertThat(run(health).lines())
