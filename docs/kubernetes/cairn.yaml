@@ -93,7 +93,7 @@ spec:
       labels:
         app.kubernetes.io/name: cairn
       annotations:
-        checksum/pod: 10e20504803535c6
+        checksum/pod: 555f8084c1c8ad46
         prometheus.io/port: "2381"
         prometheus.io/scrape: "true"
     spec:
@@ -147,6 +147,8 @@ spec:
             - --peer-key-file=/etc/cairn/tls/member.key
             - --peer-trusted-ca-file=/etc/cairn/tls/ca.crt
             - --peer-client-cert-auth=true
+            # The same CA signs the certificates of clients, which must not pass as members.
+            - --peer-cert-allowed-hostname=cairn-0.cairn.$(NAMESPACE).svc,cairn-1.cairn.$(NAMESPACE).svc,cairn-2.cairn.$(NAMESPACE).svc,cairn-3.cairn.$(NAMESPACE).svc,cairn-4.cairn.$(NAMESPACE).svc,cairn-5.cairn.$(NAMESPACE).svc,cairn-6.cairn.$(NAMESPACE).svc,cairn-7.cairn.$(NAMESPACE).svc,cairn-8.cairn.$(NAMESPACE).svc
           envFrom:
             - configMapRef: {name: cairn-first-start}
           env:

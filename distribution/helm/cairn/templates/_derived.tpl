@@ -10,6 +10,21 @@
 {{- end }}
 {{- end }}
 
+{{/*
+The host names, one of which a member's certificate must have. A Secret of the user's may hold a certificate for each pod.
+The result is empty if extraArgs or extraEnv says how members identify themselves.
+*/}}
+{{- define "cairn.peerHosts" -}}
+{{- $extra := include "cairn.extraOptions" . | fromYaml }}
+{{- $isSecret := eq .Values.tls.source "secret" }}
+{{- if not (or $extra.ETCD_PEER_CERT_ALLOWED_CN $extra.ETCD_PEER_CERT_ALLOWED_HOSTNAME (and $isSecret $extra.ETCD_PEER_CLIENT_CERT_FILE)) }}
+{{- range until (ternary 9 1 $isSecret) }}
+{{- if . }},{{ end }}
+{{- printf "%s-%d.%[1]s.$(NAMESPACE).svc" (include "cairn.name" $) . }}
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{/* The value of --initial-cluster. The argument is a list of the root and the namespace. */}}
 {{- define "cairn.members" -}}
 {{- range until (int (first .).Values.replicas) }}

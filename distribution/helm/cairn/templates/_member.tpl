@@ -68,9 +68,9 @@ containers:
       - --peer-key-file=/etc/cairn/tls/{{ $tls.key }}
       - --peer-trusted-ca-file=/etc/cairn/tls/ca.crt
       - --peer-client-cert-auth=true
-      {{- if ne .Values.tls.source "secret" }}
+      {{- with include "cairn.peerHosts" . }}
       # The same CA signs the certificates of clients, which must not pass as members.
-      - --peer-cert-allowed-hostname={{ $name }}-0.{{ $name }}.$(NAMESPACE).svc
+      - --peer-cert-allowed-hostname={{ . }}
       {{- end }}
       {{- if .Values.auth.users }}
       - --initial-users-file=/etc/cairn/users/users.yaml

@@ -10,6 +10,7 @@ import io.cairn.environment.FileFailure;
 import io.cairn.operations.ToolException;
 import io.cairn.tls.CertificateAuthority;
 import io.cairn.tls.CertificateAuthority.Purpose;
+import io.cairn.tls.KeyMaterial;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -25,6 +26,9 @@ import picocli.CommandLine.ParseResult;
 /**
  * {@code cairnutl cert}: creates a CA, and certificates for members and clients. The CA is kept, so
  * running the command again renews the certificates.
+ *
+ * <p>An intermediate CA signs the members' certificates and nothing else. A peer port that trusts
+ * only that CA refuses all clients, and whoever trusts the root accepts the members too.
  */
 final class CertCommand implements Command {
   private static final String DIR = "--dir";
@@ -33,6 +37,8 @@ final class CertCommand implements Command {
   private static final String DAYS = "--days";
   private static final String DUE = "--due";
   private static final String DAYS_DEFAULT = "365";
+  private static final String CA = "ca";
+  private static final String MEMBERS_CA = "members-ca";
   private static final int CA_DAYS = 3650;
   private static final int DAYS_MAX = 36_500;
 
@@ -47,14 +53,12 @@ final class CertCommand implements Command {
 
   private static final String ADDRESS = "\\d+(\\.\\d+){3}|[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*";
 
-  /** The subject of a certificate; {@code hosts} is empty for clients. */
-  private record Owner(String name, List<String> hosts, Purpose purpose) {}
-
   static CommandSpec specification() {
     return new CertCommand()
         .describedAs(
-            "Creates ca.crt and ca.key, unless they exist, and NAME.crt and NAME.key for every"
-                + " member and client. Run it again to renew certificates or to add some.")
+            "Creates NAME.crt and NAME.key for every member and client. The first run also creates"
+                + " the CA ca.crt, and members-ca.crt for the peer port, with their keys. Run it"
+                + " again to renew certificates or to add some.")
         .addPositional(
             SharedOptions.operands("NAME=HOST[,HOST...]")
                 .description(
@@ -102,38 +106,12 @@ final class CertCommand implements Command {
           "cert requires a member, such as m1=10.0.0.1,m1.example.com, or --client",
           ToolException.ARGUMENTS);
     }
-    List<Owner> owners = new ArrayList<>();
-    members.forEach((name, hosts) -> owners.add(new Owner(name, hosts, Purpose.MEMBER)));
-    clients.forEach(name -> owners.add(new Owner(name, List.of(), Purpose.CLIENT)));
-    List<Path> written = new ArrayList<>();
     try {
-      Files.createDirectories(directory);
-      CertificateAuthority authority = authority(directory, written);
-      for (Owner owner : owners) {
-        Path certificate = directory.resolve(owner.name + ".crt");
-        Path key = directory.resolve(owner.name + ".key");
-        if (!arguments.hasMatchedOption(DUE) || authority.isDue(certificate, key, owner.hosts)) {
-          authority.issue(owner.name, owner.hosts, owner.purpose, days).write(certificate, key);
-          written.add(certificate);
-        }
-      }
+      new Run(directory, days, arguments.hasMatchedOption(DUE), terminal)
+          .issueAll(members, clients);
     } catch (IOException e) {
       throw new ToolException(FileFailure.describe(e), e);
     }
-    written.forEach(file -> terminal.out().println("wrote " + file + " and its key"));
-  }
-
-  private static CertificateAuthority authority(Path directory, List<Path> written)
-      throws IOException {
-    Path certificate = directory.resolve("ca.crt");
-    Path key = directory.resolve("ca.key");
-    if (Files.exists(certificate) || Files.exists(key)) {
-      return CertificateAuthority.read(certificate, key);
-    }
-    CertificateAuthority authority = CertificateAuthority.create("cairn-ca", CA_DAYS);
-    authority.material().write(certificate, key);
-    written.add(certificate);
-    return authority;
   }
 
   private static Map<String, List<String>> members(List<String> arguments) throws ToolException {
@@ -156,12 +134,12 @@ final class CertCommand implements Command {
   }
 
   private static void checkName(String name) throws ToolException {
-    if (!name.matches(NAME) || name.equals("ca")) {
+    if (!name.matches(NAME) || name.equals(CA) || name.equals(MEMBERS_CA)) {
       throw new ToolException(
           "\""
               + name
               + "\" cannot be the name of a certificate: use letters, digits, '.', '_' and"
-              + " '-', and not 'ca'",
+              + " '-', and neither 'ca' nor 'members-ca'",
           ToolException.ARGUMENTS);
     }
   }
@@ -203,5 +181,95 @@ final class CertCommand implements Command {
     return new ToolException(
         "--days must be a number from 1 to " + DAYS_MAX + ", not \"" + text + "\"",
         ToolException.ARGUMENTS);
+  }
+
+  /** A certificate's file and its key's. */
+  private record Pair(Path certificate, Path key) {
+    static Pair of(Path directory, String name) {
+      return new Pair(directory.resolve(name + ".crt"), directory.resolve(name + ".key"));
+    }
+
+    boolean exists() {
+      return Files.exists(certificate) || Files.exists(key);
+    }
+
+    CertificateAuthority readCa() throws IOException {
+      return CertificateAuthority.read(certificate, key);
+    }
+
+    void write(KeyMaterial material, Terminal terminal) throws IOException {
+      material.write(certificate, key);
+      terminal.out().println("wrote " + certificate + " and its key");
+    }
+  }
+
+  /** One run of the command. */
+  private record Run(Path directory, int days, boolean onlyDue, Terminal terminal) {
+    void issueAll(Map<String, List<String>> members, List<String> clients)
+        throws IOException, ToolException {
+      Files.createDirectories(directory);
+      Pair caFiles = Pair.of(directory, CA);
+      Pair membersCaFiles = Pair.of(directory, MEMBERS_CA);
+      boolean isNew = !caFiles.exists();
+      if (isNew) {
+        caFiles.write(CertificateAuthority.create("cairn-ca", CA_DAYS).material(), terminal);
+      }
+      CertificateAuthority ca = caFiles.readCa();
+      // The members' CA of a root that has been replaced is useless.
+      boolean needsMembersCa =
+          membersCaFiles.exists()
+              ? isNew
+              : members.entrySet().stream()
+                  .anyMatch(each -> isWanted(ca, each.getKey(), each.getValue()));
+      if (needsMembersCa) {
+        createMembersCa(ca, membersCaFiles);
+      }
+      if (!members.isEmpty()) {
+        CertificateAuthority issuer =
+            membersCaFiles.exists() ? readMembersCa(ca, membersCaFiles) : ca;
+        for (var member : members.entrySet()) {
+          issue(issuer, member.getKey(), member.getValue(), Purpose.MEMBER);
+        }
+      }
+      for (String client : clients) {
+        issue(ca, client, List.of(), Purpose.CLIENT);
+      }
+    }
+
+    private void createMembersCa(CertificateAuthority ca, Pair files) throws IOException {
+      if (ca.permitsIntermediates()) {
+        files.write(ca.createIntermediate("cairn-" + MEMBERS_CA, CA_DAYS).material(), terminal);
+      } else {
+        terminal
+            .err()
+            .println(
+                "Warning: ca.crt may not sign another CA, so it signs the members itself. To keep"
+                    + " clients off the peer port, name all members in --peer-cert-allowed-cn.");
+      }
+    }
+
+    private static CertificateAuthority readMembersCa(CertificateAuthority ca, Pair files)
+        throws IOException, ToolException {
+      CertificateAuthority membersCa = files.readCa();
+      if (!ca.hasSigned(membersCa.material().certificate())) {
+        throw new ToolException(
+            "'%s' belongs to another CA than ca.crt; restore that CA, or remove this file and its key"
+                .formatted(files.certificate()));
+      }
+      return membersCa;
+    }
+
+    private void issue(
+        CertificateAuthority issuer, String name, List<String> hosts, Purpose purpose)
+        throws IOException {
+      if (isWanted(issuer, name, hosts)) {
+        Pair.of(directory, name).write(issuer.issue(name, hosts, purpose, days), terminal);
+      }
+    }
+
+    private boolean isWanted(CertificateAuthority issuer, String name, List<String> hosts) {
+      Pair files = Pair.of(directory, name);
+      return !onlyDue || issuer.isDue(files.certificate(), files.key(), hosts);
+    }
   }
 }

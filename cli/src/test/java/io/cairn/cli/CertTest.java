@@ -4,10 +4,13 @@ package io.cairn.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.certificates.ChainVerifier;
+import io.cairn.certificates.PemFile;
 import io.cairn.cli.command.Terminal;
 import io.cairn.operations.ToolException;
 import io.cairn.tls.CertificateAuthority;
 import io.cairn.tls.CertificateAuthority.Purpose;
+import io.cairn.tls.KeyMaterial;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -15,8 +18,10 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -52,14 +57,89 @@ final class CertTest {
                 new ByteArrayInputStream(Files.readAllBytes(folder.resolve(name))));
   }
 
+  /** Whether a listener that trusts the file {@code ca} accepts the file {@code name}. */
+  private boolean passes(String name, String ca) throws IOException {
+    try {
+      var _ =
+          ChainVerifier.verify(
+              PemFile.read(folder.resolve(name)).certificates(),
+              PemFile.read(folder.resolve(ca)).trustedCas(),
+              ChainVerifier.Usage.CLIENT,
+              Instant.now());
+      return true;
+    } catch (CertificateException e) {
+      return false;
+    }
+  }
+
+  private void write(KeyMaterial material, String name) throws IOException {
+    material.write(folder.resolve(name + ".crt"), folder.resolve(name + ".key"));
+  }
+
+  @Test
+  void onlyMembersPassTheMembersCa() throws Exception {
+    cert(0, "m1=10.0.0.1", "--client=root");
+    X509Certificate membersCa = certificate("members-ca.crt");
+
+    assertThat(cert(0, "m2=10.0.0.2", "--client=app")).doesNotContain("ca.crt");
+
+    assertThat(certificate("members-ca.crt")).isEqualTo(membersCa);
+    for (String name : List.of("m1.crt", "m2.crt", "root.crt", "app.crt")) {
+      assertThat(passes(name, "members-ca.crt")).as(name).isEqualTo(name.startsWith("m"));
+    }
+  }
+
+  @Test
+  void directoryOfAnEarlierReleaseGetsAMembersCaWithItsNextMember() throws Exception {
+    CertificateAuthority ca = CertificateAuthority.create("cairn-ca", 10);
+    write(ca.material(), "ca");
+    write(ca.issue("m1", List.of("h"), Purpose.MEMBER, 10), "m1");
+    assertThat(cert(0, "--due", "m1=h")).isEmpty();
+    assertThat(cert(0, "--client=app")).doesNotContain("members-ca");
+
+    cert(0, "--due", "m1=h", "m2=h");
+
+    assertThat(certificate("ca.crt")).isEqualTo(ca.material().certificate());
+    assertThat(passes("m1.crt", "ca.crt")).isTrue();
+    assertThat(passes("m1.crt", "members-ca.crt")).isTrue();
+  }
+
+  @Test
+  void intermediateCaSignsTheMembersItself() throws Exception {
+    CertificateAuthority root = CertificateAuthority.create("company", 10);
+    write(root.material(), "company");
+    write(root.createIntermediate("team", 10).material(), "ca");
+
+    assertThat(cert(0, "m1=h")).contains("--peer-cert-allowed-cn");
+
+    assertThat(passes("m1.crt", "company.crt")).isTrue();
+    assertThat(folder.resolve("members-ca.crt")).doesNotExist();
+  }
+
+  @Test
+  void membersCaIsReplacedOnlyTogetherWithTheRoot() throws Exception {
+    cert(0, "m1=h");
+    write(CertificateAuthority.create("cairn-ca", 10).material(), "ca");
+    assertThat(cert(1, "m1=h")).contains("members-ca.crt", "another CA");
+    Files.delete(folder.resolve("members-ca.key"));
+    assertThat(cert(1, "m1=h")).contains("members-ca.key");
+    cert(0, "--client=app");
+
+    Files.delete(folder.resolve("ca.crt"));
+    Files.delete(folder.resolve("ca.key"));
+    cert(0, "m1=h");
+
+    assertThat(passes("m1.crt", "ca.crt")).isTrue();
+    assertThat(passes("m1.crt", "members-ca.crt")).isTrue();
+  }
+
   @Test
   void membersAndClientsGetCertificatesOfOneAuthority() throws Exception {
     cert(0, "m1=10.0.0.1,m1.example.com", "m2=10.0.0.2", "--client", "root", "--client=app");
 
-    X509Certificate authority = certificate("ca.crt");
     for (String name : List.of("m1", "m2", "root", "app")) {
       X509Certificate certificate = certificate(name + ".crt");
-      certificate.verify(authority.getPublicKey());
+      assertThat(passes(name + ".crt", "ca.crt")).isTrue();
       assertThat(certificate.getSubjectX500Principal().getName()).isEqualTo("CN=" + name);
       assertThat(
               PosixFilePermissions.toString(
@@ -128,6 +208,8 @@ final class CertTest {
     assertThat(cert(128, "m1")).contains("NAME=HOST", "\"m1\"");
     assertThat(cert(128, "../m1=h")).contains("\"../m1\" cannot be the name of a certificate");
     assertThat(cert(128, "--client=ca")).contains("\"ca\" cannot be");
+    assertThat(cert(128, "members-ca=h")).contains("\"members-ca\" cannot be");
+    assertThat(cert(128, "m1=h", "--dir=\uFFFD")).contains("argument 5", "UTF-8");
     for (String host :
         List.of("https://10.0.0.1", "10.0.0.1:2380", "10.0.0", "h,", "[::1]", " h")) {
       assertThat(cert(128, "m1=" + host)).contains("\" is not a host: ");

@@ -21,6 +21,7 @@ import io.cairn.spi.auth.AccessPlugin;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.plugin.PluginRegistry;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.tls.ListenAddress;
 import io.cairn.spi.tls.TlsProvider;
@@ -74,8 +75,7 @@ final class ClientService {
    * data directory and waited for its peers.
    */
   void checkFiles(TlsProvider tls) throws StartException {
-    if (config.get(ClientOptions.ADDRESSES).stream()
-        .anyMatch(address -> address.security().offersTls())) {
+    if (offersTls()) {
       try {
         var _ = tls.open(TlsProvider.Role.CLIENT_LISTENER);
       } catch (IOException e) {
@@ -89,6 +89,11 @@ final class ClientService {
         throw new StartException("--audit-log: " + FileFailure.describe(e), e);
       }
     }
+  }
+
+  private boolean offersTls() {
+    return config.get(ClientOptions.ADDRESSES).stream()
+        .anyMatch(address -> address.security().offersTls());
   }
 
   /**
@@ -145,6 +150,14 @@ final class ClientService {
             log,
             config.get(LogOptions.WARNINGS).requestNanos(),
             parts.requestPlugins().paced());
+    if (offersTls()) {
+      PeerPortCheck.start(
+          kernel,
+          parts.tls(),
+          config.get(ClusterOptions.PEER_ADDRESSES),
+          parts.get(PluginRegistry.class),
+          log);
+    }
     for (Listener listener : listeners) {
       listener.serve(served);
       started.addOutward("client connections", listener.transport()::stop);

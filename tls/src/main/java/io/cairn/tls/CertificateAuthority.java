@@ -76,16 +76,28 @@ public final class CertificateAuthority {
   /** Creates a CA with a self-signed certificate. */
   public static CertificateAuthority create(String name, int days) {
     KeyPair keys = newKeys(CURVE);
-    X500Name subject = new X500Name(new RDN[] {rdn(BCStyle.CN, name)});
+    X500Name subject = nameOf(name);
     X509Certificate certificate =
         certificate(subject, keys.getPublic(), days)
-            .with(Extension.basicConstraints, true, new BasicConstraints(true))
-            .with(
-                Extension.keyUsage,
-                true,
-                new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign | KeyUsage.digitalSignature))
+            .ofCa(new BasicConstraints(true))
             .signedBy(subject, keys);
     return new CertificateAuthority(new KeyMaterial(keys.getPrivate(), List.of(certificate)));
+  }
+
+  /**
+   * Whether {@link #createIntermediate} gives a valid chain. Only a root CA can tell, because a CA
+   * above this one may limit the length of chains.
+   */
+  public boolean permitsIntermediates() {
+    return isRoot() && material.certificate().getBasicConstraints() > 0;
+  }
+
+  /** Creates a CA that this one signs, and that can sign no further CA. */
+  public CertificateAuthority createIntermediate(String name, int days) {
+    KeyPair keys = newKeys(CURVE);
+    return new CertificateAuthority(
+        sign(
+            certificate(nameOf(name), keys.getPublic(), days).ofCa(new BasicConstraints(0)), keys));
   }
 
   /**
@@ -115,31 +127,49 @@ public final class CertificateAuthority {
     try {
       X509Certificate present =
           KeyMaterial.of(PemFile.read(certificate), PemFile.read(key), null).certificate();
-      present.verify(material.certificate().getPublicKey());
       Instant end = present.getNotAfter().toInstant();
       Duration total = Duration.between(present.getNotBefore().toInstant(), end);
-      return !hosts.stream().allMatch(CertificateNames.of(present)::matches)
+      return !hasSigned(present)
+          || !hosts.stream().allMatch(CertificateNames.of(present)::matches)
           || Duration.between(Instant.now(), end).compareTo(total.dividedBy(3)) < 0;
     } catch (IOException | GeneralSecurityException e) {
       return true;
     }
   }
 
+  /** Whether {@code certificate} has this CA's signature. */
+  public boolean hasSigned(X509Certificate certificate) {
+    try {
+      certificate.verify(material.certificate().getPublicKey());
+      return true;
+    } catch (GeneralSecurityException e) {
+      return false;
+    }
+  }
+
   /** Issues a certificate with a new key. */
   public KeyMaterial issue(String commonName, List<String> hosts, Purpose purpose, int days) {
     KeyPair keys = newKeys(CURVE);
-    X500Name issuer = subjectOf(material.certificate());
-    X509Certificate certificate =
-        certificate(new X500Name(new RDN[] {rdn(BCStyle.CN, commonName)}), keys.getPublic(), days)
+    return sign(
+        certificate(nameOf(commonName), keys.getPublic(), days)
             .with(Extension.basicConstraints, true, new BasicConstraints(false))
-            .usableFor(hosts, purpose)
-            .signedBy(issuer, new KeyPair(material.certificate().getPublicKey(), material.key()));
-    List<X509Certificate> chain = new ArrayList<>(List.of(certificate));
-    if (!issuer.equals(issuerOf(material.certificate()))) {
-      // This CA is an intermediate, and peers trust only the root. Include the CA's own chain.
+            .usableFor(hosts, purpose),
+        keys);
+  }
+
+  private KeyMaterial sign(Draft draft, KeyPair keys) {
+    X509Certificate own = material.certificate();
+    List<X509Certificate> chain = new ArrayList<>();
+    chain.add(draft.signedBy(subjectOf(own), new KeyPair(own.getPublicKey(), material.key())));
+    if (!isRoot()) {
+      // The other side may trust only the root.
       chain.addAll(material.chain());
     }
     return new KeyMaterial(keys.getPrivate(), chain);
+  }
+
+  private boolean isRoot() {
+    return subjectOf(material.certificate()).equals(issuerOf(material.certificate()));
   }
 
   /** Creates a self-signed certificate, as etcd does for {@code --auto-tls}. */
@@ -152,6 +182,10 @@ public final class CertificateAuthority {
             .usableFor(hosts, Purpose.MEMBER)
             .signedBy(subject, keys);
     return new KeyMaterial(keys.getPrivate(), List.of(certificate));
+  }
+
+  private static X500Name nameOf(String commonName) {
+    return new X500Name(new RDN[] {rdn(BCStyle.CN, commonName)});
   }
 
   private static RDN rdn(ASN1ObjectIdentifier kind, String value) {
@@ -189,6 +223,14 @@ public final class CertificateAuthority {
         throw new IllegalStateException("cannot encode an extension", e);
       }
       return this;
+    }
+
+    Draft ofCa(BasicConstraints constraints) {
+      return with(Extension.basicConstraints, true, constraints)
+          .with(
+              Extension.keyUsage,
+              true,
+              new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign | KeyUsage.digitalSignature));
     }
 
     Draft usableFor(List<String> hosts, Purpose purpose) {

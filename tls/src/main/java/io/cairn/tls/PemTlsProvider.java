@@ -48,6 +48,9 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
   // files are monitored only once. Guarded by this.
   private final Map<Role, ReloadingEngines> opened = new EnumMap<>(Role.class);
 
+  // Written under the lock whenever files are loaded. Any thread reads it.
+  private volatile boolean admitsClientsAsPeers;
+
   /** Creates the provider. No file is read yet. */
   @Inject
   public PemTlsProvider(TlsOptions options, Scheduler scheduler, EventLog log) {
@@ -60,6 +63,11 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
   @Override
   public boolean hasPeerCas() {
     return options.peers().authorities().isPresent();
+  }
+
+  @Override
+  public boolean admitsClientsAsPeers() {
+    return admitsClientsAsPeers;
   }
 
   @Override
@@ -78,7 +86,14 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
       scheduleCheck();
     }
     opened.put(role, engines);
+    compareListeners();
     return engines;
+  }
+
+  private synchronized void compareListeners() {
+    ReloadingEngines peers = opened.get(Role.PEER_LISTENER);
+    ReloadingEngines clients = opened.get(Role.CLIENT_LISTENER);
+    admitsClientsAsPeers = peers != null && clients != null && peers.admitsClientsOf(clients);
   }
 
   @Override
@@ -144,7 +159,13 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
     synchronized (this) {
       all = List.copyOf(opened.values());
     }
-    all.forEach(ReloadingEngines::refresh);
+    boolean hasChanged = false;
+    for (ReloadingEngines each : all) {
+      hasChanged |= each.refresh();
+    }
+    if (hasChanged) {
+      compareListeners();
+    }
   }
 
   @Override

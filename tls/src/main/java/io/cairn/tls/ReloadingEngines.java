@@ -58,8 +58,11 @@ final class ReloadingEngines implements TlsEngines {
   /**
    * Reloads the files if they have changed. Either all changes take effect or none do. This method
    * runs on the lane.
+   *
+   * @return whether new files are in use
    */
-  void refresh() {
+  boolean refresh() {
+    SessionScope before = loaded;
     try {
       Map<Path, PemFile> files = factory.read();
       if (!files.equals(latest)) {
@@ -74,6 +77,7 @@ final class ReloadingEngines implements TlsEngines {
       // after such an exception.
       warnOnce(String.valueOf(e.getMessage()));
     }
+    return !loaded.equals(before);
   }
 
   private void warnOnce(String reason) {
@@ -121,6 +125,18 @@ final class ReloadingEngines implements TlsEngines {
    */
   Optional<Instant> validUntil() {
     return loaded.validUntil();
+  }
+
+  /** Whether this listener lets in some remote side that {@code other} lets in. */
+  boolean admitsClientsOf(ReloadingEngines other) {
+    TlsOptions.Port port = factory.port();
+    if (!port.demandsCertificates()) {
+      return true;
+    }
+    return other.factory.port().demandsCertificates()
+        && port.checks().commonNames().isEmpty()
+        && port.checks().hostNames().isEmpty()
+        && loaded.trusted().pool().reaches(other.loaded.trusted().pool());
   }
 
   @Override

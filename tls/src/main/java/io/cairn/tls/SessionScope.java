@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.tls;
 
+import io.cairn.certificates.TrustedCas;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.Optional;
@@ -48,6 +49,11 @@ final class SessionScope {
    */
   Optional<Instant> validUntil() {
     return Optional.ofNullable(own).map(each -> each.certificate().getNotAfter().toInstant());
+  }
+
+  /** The CAs at which the remote side's chain may end. */
+  TrustedCas trusted() {
+    return rules.trusted();
   }
 
   /** Returns the shared context, which may resume the sessions of earlier connections. */

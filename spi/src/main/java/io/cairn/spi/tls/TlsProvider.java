@@ -135,6 +135,14 @@ public interface TlsProvider {
     return false;
   }
 
+  /**
+   * Whether a client that passes the client listener could also pass the peer listener, if both are
+   * open. The server then warns that roles do not confine clients. This method must not block.
+   */
+  default boolean admitsClientsAsPeers() {
+    return false;
+  }
+
   /** Starts a check for renewed certificates, keys and CAs (K7), without waiting for the result. */
   void refresh();
 }

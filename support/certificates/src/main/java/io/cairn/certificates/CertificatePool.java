@@ -66,6 +66,28 @@ public final class CertificatePool {
   }
 
   /**
+   * Whether a chain that ends at some CA of {@code others} can also end in this pool. This pool
+   * then has that CA, or the CA that has signed it.
+   */
+  public boolean reaches(CertificatePool others) {
+    return others.bySubject.values().stream()
+        .flatMap(List::stream)
+        .anyMatch(other ->
+            bySubject.getOrDefault(other.subject(), List.of()).stream()
+                    .anyMatch(other::isSameEntity)
+                || listIssuers(other).stream().anyMatch(issuer -> hasSigned(issuer, other)));
+  }
+
+  private static boolean hasSigned(ParsedCertificate issuer, ParsedCertificate child) {
+    try {
+      Signatures.verify(child, issuer);
+      return true;
+    } catch (CertificateException e) {
+      return false; // Another CA has the same name.
+    }
+  }
+
+  /**
    * Returns the candidate issuers of {@code child}, most likely first. A candidate's subject equals
    * the child's issuer name.
    */

@@ -126,6 +126,18 @@ final class HelmChartIT {
         .contains("value=8192M");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "extraArgs={--peer-cert-allowed-cn=member}",
+        "extraArgs={--peer-client-cert-file=a.crt}",
+        "extraEnv[0].name=ETCD_PEER_CERT_ALLOWED_HOSTNAME,extraEnv[0].value=a"
+      })
+  void ownRuleForPeersReplacesTheCharts(String values) throws Exception {
+    assertThat(helm.run("template", Helm.CHART, Helm.values("plain"), "--set=" + values))
+        .doesNotContain("--peer-cert-allowed-hostname");
+  }
+
   @Test
   void membersThatDoNotRejoinGetNoOptionThatNeedsIt() throws Exception {
     assertThat(

@@ -105,6 +105,11 @@ public final class SanTls implements TlsPlugin {
     }
 
     @Override
+    public boolean admitsClientsAsPeers() {
+      return pem.admitsClientsAsPeers();
+    }
+
+    @Override
     public void refresh() {
       pem.refresh();
     }
