@@ -238,6 +238,14 @@ final class HostilePeerTest {
             }
 
             @Override
+            public void onMessage(byte[] batch) {
+              // A frame is its length in four bytes, and then its kind.
+              if (batch[4] == Frame.Kind.CALL_BACK.number()) {
+                events.add("asked");
+              }
+            }
+
+            @Override
             public void onClose(Status status, Metadata trailers) {
               events.add("closed " + status.getCode() + " " + status.getDescription());
             }

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.operations;
 
+import io.cairn.environment.TypedText;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Thrown when a tool fails. The message is a single line that gives the cause and the remedy. */
@@ -35,6 +37,14 @@ public class ToolException extends Exception {
   public ToolException(@Nullable String message, Throwable cause) {
     super(message == null ? cause.toString() : message, cause);
     this.exitCode = GENERAL;
+  }
+
+  /** Refuses the argument or variable {@code what} if its text could not be decoded. */
+  public static void requireDecoded(String what, String text) throws ToolException {
+    Optional<String> error = TypedText.findDecodingError(what, text);
+    if (error.isPresent()) {
+      throw new ToolException(error.get(), ARGUMENTS);
+    }
   }
 
   /** The exit code of the process, as in etcd's tools. */

@@ -21,7 +21,7 @@ public final class PreviousRelease {
   private final Path tree;
   private final Path log;
 
-  PreviousRelease(String name) {
+  public PreviousRelease(String name) {
     this.name = name;
     commit =
         Release.listAll().stream()
@@ -38,7 +38,7 @@ public final class PreviousRelease {
     return new PreviousRelease(Release.listAll().reversed().get(1).name());
   }
 
-  Path launcher() throws Exception {
+  public Path launcher() throws Exception {
     String home = System.getProperty("cairn.previous." + name);
     if (home != null) {
       return Path.of(home, "bin/cairn");

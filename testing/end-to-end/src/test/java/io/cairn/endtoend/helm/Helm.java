@@ -12,8 +12,8 @@ import java.util.stream.Stream;
  * Runs Helm with {@code home} as its home directory, so that it sees none of the developer's
  * clusters.
  */
-record Helm(Path home) {
-  static final String CHART = "../../distribution/helm/cairn";
+public record Helm(Path home) {
+  public static final String CHART = "../../distribution/helm/cairn";
 
   /** Returns the option that selects one of the chart's files of test values. */
   static String values(String variant) {
@@ -25,7 +25,7 @@ record Helm(Path home) {
    *
    * @throws IOException with the error output if the command fails, or if the API server warns
    */
-  String run(String... arguments) throws IOException, InterruptedException {
+  public String run(String... arguments) throws IOException, InterruptedException {
     Path errors = home.resolve("helm.err");
     ProcessBuilder builder =
         new ProcessBuilder(Stream.concat(Stream.of("helm"), Stream.of(arguments)).toList())

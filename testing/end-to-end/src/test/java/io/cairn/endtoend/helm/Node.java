@@ -9,9 +9,9 @@ import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /** A part of a manifest. */
-record Node(Object value) {
+public record Node(Object value) {
   /** Returns the objects of a manifest, under keys such as {@code Secret/cairn-tls}. */
-  static Node objects(String manifest) {
+  public static Node objects(String manifest) {
     Map<String, Object> objects = new TreeMap<>();
     for (Object document : new Load(LoadSettings.builder().build()).loadAllFromString(manifest)) {
       if (document != null) {
@@ -22,7 +22,7 @@ record Node(Object value) {
     return new Node(objects);
   }
 
-  Node at(String... path) {
+  public Node at(String... path) {
     Object found = value;
     for (String name : path) {
       found = Objects.requireNonNull(((Map<?, ?>) found).get(name), name);
@@ -30,15 +30,15 @@ record Node(Object value) {
     return new Node(found);
   }
 
-  boolean has(String name) {
+  public boolean has(String name) {
     return ((Map<?, ?>) value).get(name) != null;
   }
 
-  List<String> keys() {
+  public List<String> keys() {
     return ((Map<?, ?>) value).keySet().stream().map(String::valueOf).toList();
   }
 
-  List<Node> list(String... path) {
+  public List<Node> list(String... path) {
     return ((List<?>) at(path).value).stream().map(Node::new).toList();
   }
 
@@ -47,7 +47,7 @@ record Node(Object value) {
     return list().stream().filter(each -> each.text("name").equals(name)).findFirst().orElseThrow();
   }
 
-  String text(String... path) {
+  public String text(String... path) {
     return at(path).value.toString();
   }
 }

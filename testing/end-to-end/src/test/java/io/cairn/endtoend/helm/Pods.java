@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * Runs the pods of a manifest as processes, with their own arguments, variables, volumes and
  * probes. Each pod has a loopback address of its own, so its ports are free.
  */
-final class Pods implements AutoCloseable {
+public final class Pods implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   private final Path directory;
@@ -41,7 +41,7 @@ final class Pods implements AutoCloseable {
   private Node objects;
 
   /** Prepares the pods of the StatefulSet {@code name} in the default namespace. */
-  Pods(Path directory, String name, Node objects) throws IOException {
+  public Pods(Path directory, String name, Node objects) throws IOException {
     this.directory = directory;
     this.name = name;
     this.objects = objects;
@@ -52,7 +52,7 @@ final class Pods implements AutoCloseable {
             .toList());
   }
 
-  static String address(int ordinal) {
+  public static String address(int ordinal) {
     long unique = ProcessHandle.current().pid() % 62_000;
     return "127.%d.%d.%d".formatted(1 + unique / 250, 1 + unique % 250, ordinal + 1);
   }
@@ -66,7 +66,7 @@ final class Pods implements AutoCloseable {
    * Returns the directory of a claim, Secret or ConfigMap. The test fills those that the manifest
    * lacks.
    */
-  Path files(String kind, String object) throws IOException {
+  public Path files(String kind, String object) throws IOException {
     Path files = Files.createDirectories(directory.resolve(kind).resolve(object));
     if (objects.has(kind + "/" + object)) {
       Node data = objects.at(kind + "/" + object, "data");
@@ -93,7 +93,7 @@ final class Pods implements AutoCloseable {
     }
   }
 
-  void start(int... ordinals) throws Exception {
+  public void start(int... ordinals) throws Exception {
     launch(ordinals);
     awaitProbes(ordinals);
   }

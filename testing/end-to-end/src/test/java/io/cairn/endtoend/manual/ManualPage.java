@@ -14,7 +14,7 @@ import java.util.List;
  *
  * @param blocks the code blocks, in page order
  */
-record ManualPage(List<Block> blocks) {
+public record ManualPage(List<Block> blocks) {
   private static final String FENCE = "```";
 
   /**
@@ -23,15 +23,20 @@ record ManualPage(List<Block> blocks) {
    * @param heading the heading above the block, without Markdown markers
    * @param commands lines for a shell
    */
-  record Block(String heading, String commands) {}
+  public record Block(String heading, String commands) {}
 
   /** Reads a page such as {@code operate.md}. */
-  static ManualPage read(String name) throws IOException {
+  public static ManualPage read(String name) throws IOException {
+    return read(Path.of("../../docs", name));
+  }
+
+  /** Reads a page from any file, such as an earlier release's. */
+  public static ManualPage read(Path file) throws IOException {
     List<Block> blocks = new ArrayList<>();
     String heading = "";
     StringBuilder commands = new StringBuilder();
     boolean isInside = false;
-    for (String line : Files.readAllLines(Path.of("../../docs", name))) {
+    for (String line : Files.readAllLines(file)) {
       if (isInside && line.equals(FENCE)) {
         blocks.add(new Block(heading, commands.toString()));
         commands.setLength(0);
@@ -44,12 +49,12 @@ record ManualPage(List<Block> blocks) {
         heading = line.replaceFirst("^#+ ", "");
       }
     }
-    assertThat(isInside).as("an open block in " + name).isFalse();
+    assertThat(isInside).as("an open block in " + file).isFalse();
     return new ManualPage(List.copyOf(blocks));
   }
 
   /** The commands under one heading. */
-  List<Block> under(String heading) {
+  public List<Block> under(String heading) {
     List<Block> found = blocks.stream().filter(block -> block.heading().equals(heading)).toList();
     assertThat(found).as("commands under '%s'", heading).isNotEmpty();
     return found;
