@@ -39,6 +39,8 @@ record WrongAccess(Flaw flaw) implements AccessFixture {
     A3_CHANGES_ITS_VIEWS,
     A4_CHECKS_WHILE_OFF,
     A5_TAKES_INVALID_TOKENS_FOR_NONE,
+    A5_FALLS_BACK_TO_THE_CERTIFICATE,
+    A5_TAKES_THE_CERTIFICATE_FOR_THE_PASSWORD,
     A6_STORES_NO_REVISION,
     A7_KEEPS_A_PASSWORD_THAT_WAS_EMPTIED,
     A8_REPLICATES_PASSWORDS,
@@ -196,6 +198,10 @@ record WrongAccess(Flaw flaw) implements AccessFixture {
                   remembered.put(token, found);
                 }
               });
+      String name = caller.certificateName();
+      if (flaw == Flaw.A5_FALLS_BACK_TO_THE_CERTIFICATE && name != null) {
+        return identity.exceptionally(_ -> new Identity(name, view.revision()));
+      }
       return flaw == Flaw.A5_TAKES_INVALID_TOKENS_FOR_NONE
           ? identity.exceptionally(_ -> Identity.ANONYMOUS)
           : identity;
@@ -204,6 +210,10 @@ record WrongAccess(Flaw flaw) implements AccessFixture {
     @Override
     public CompletionStage<Login> login(
         Caller caller, AuthRequest.Authenticate request, AccessDirectory users) {
+      if (flaw == Flaw.A5_TAKES_THE_CERTIFICATE_FOR_THE_PASSWORD
+          && request.name().equals(caller.certificateName())) {
+        return CompletableFuture.completedFuture(new Login.Token("granted"));
+      }
       return right
           .login(caller, request, users)
           .thenApply(login ->

@@ -23,6 +23,7 @@ import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.DisplayName;
@@ -53,8 +54,13 @@ public abstract class AccessConformance {
   }
 
   private static Reason refusalOfLogin(ExaminedAccess access, String user, String password) {
+    return refusalOfLogin(access, Caller.LOCAL, user, password);
+  }
+
+  private static Reason refusalOfLogin(
+      ExaminedAccess access, Caller caller, String user, String password) {
     try {
-      var _ = access.login(user, password);
+      var _ = access.login(caller, user, password);
       throw new AssertionError("the login of '" + user + "' succeeds without the right password");
     } catch (StoreException refused) {
       return refused.reason();
@@ -182,7 +188,9 @@ public abstract class AccessConformance {
       ExaminedAccess access = begin();
 
       for (String invented : List.of("", "x", "abcdefghijklmnop.1", "a.b.c")) {
-        assertThat(access.isInvalid(invented)).as("token '%s' is refused", invented).isTrue();
+        assertThat(access.isInvalid(invented))
+            .as("token '%s' is refused, also with a valid certificate", invented)
+            .isTrue();
       }
     }
 
@@ -193,6 +201,19 @@ public abstract class AccessConformance {
       assertThat(refusalOfLogin(access, access.credentials.user(), "wrong"))
           .isEqualTo(refusalOfLogin(access, "absent", access.credentials.password()))
           .isEqualTo(new Reason.AuthenticationFailed());
+    }
+
+    @Test
+    void validCertificateOrTokenDoesNotExcuseAWrongPassword() {
+      ExaminedAccess access = begin();
+      String user = access.credentials.user();
+      List<Caller> callers = new ArrayList<>(access.callersWith(null));
+      callers.add(access.callersWith(access.login()).getFirst());
+
+      for (Caller caller : callers) {
+        assertThat(refusalOfLogin(access, caller, user, "wrong"))
+            .isEqualTo(new Reason.AuthenticationFailed());
+      }
     }
 
     @Test

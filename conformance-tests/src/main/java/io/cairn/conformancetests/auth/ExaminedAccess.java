@@ -11,6 +11,7 @@ import io.cairn.spi.store.AuthRequest.Permission;
 import io.cairn.spi.store.AuthResult;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.Caller.Call;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
@@ -124,10 +125,14 @@ final class ExaminedAccess {
 
   /** Logs in and returns the token. */
   String login(String user, String password) {
+    return login(Caller.LOCAL, user, password);
+  }
+
+  String login(Caller caller, String user, String password) {
     Login login =
         done(
             pair.authenticator()
-                .login(Caller.LOCAL, new AuthRequest.Authenticate(user, password), view()));
+                .login(caller, new AuthRequest.Authenticate(user, password), view()));
     return switch (login) {
       case Login.Token(String token) -> token;
       case Login.Command(String secret, AuthRequest.Authenticate command) ->
@@ -137,18 +142,34 @@ final class ExaminedAccess {
 
   /** Returns the identity that a token represents, or throws if the token is refused. */
   Identity identify(String token) {
-    Caller caller = new Caller(token, null, false, false, Caller.Call.ENDLESS);
+    return identify(new Caller(token, null, false, false, Call.ENDLESS));
+  }
+
+  private Identity identify(Caller caller) {
     return done(pair.authenticator().identify(caller, view()));
   }
 
-  /** Whether a token is refused as invalid. */
+  /** Whether a token is refused as invalid, whatever valid credential accompanies it. */
   boolean isInvalid(String token) {
+    return callersWith(token).stream().allMatch(this::isInvalid);
+  }
+
+  private boolean isInvalid(Caller caller) {
     try {
-      var _ = identify(token);
+      var _ = identify(caller);
       return false;
     } catch (StoreException refused) {
       return refused.reason() instanceof Reason.InvalidAuthToken;
     }
+  }
+
+  /** The ways in which a token, or none, can arrive: alone, with a certificate, and over HTTP. */
+  List<Caller> callersWith(@Nullable String token) {
+    return List.of(
+        new Caller(token, null, false, false, Call.ENDLESS),
+        new Caller(token, credentials.user(), false, false, Call.ENDLESS),
+        new Caller(token, "root", false, false, Call.ENDLESS),
+        new Caller(token, "root", false, true, Call.ENDLESS));
   }
 
   /** Whether the key or value of any stored row contains {@code text}. */

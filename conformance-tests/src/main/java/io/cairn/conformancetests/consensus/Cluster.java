@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.consensus;
 
+import io.cairn.conformancetests.report.BrokenRule;
 import io.cairn.spi.consensus.Configuration;
 import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.environment.Rng;
@@ -34,6 +35,7 @@ final class Cluster {
   private final Ledger ledger = new Ledger();
   private final List<Member> members = new ArrayList<>();
   private final int waitingBytesMax;
+  private final int voters;
   private int commands;
 
   Cluster(ConsensusFixture fixture, long seed, int size) {
@@ -48,6 +50,7 @@ final class Cluster {
       int waitingBytesMax,
       Consumer<Member> begin) {
     this.waitingBytesMax = waitingBytesMax;
+    this.voters = ids.length;
     this.world = new VirtualTime(seed);
     this.network = new VirtualNetwork(world);
     this.fixture = fixture.forCluster(new Outside(world, network));
@@ -101,6 +104,30 @@ final class Cluster {
     return members;
   }
 
+  /** The founding members. Learners follow them in {@link #members}. */
+  List<Member> voters() {
+    return List.copyOf(members.subList(0, voters));
+  }
+
+  /** Adds a learner with an empty disk, as a server does, and waits until it has caught up. */
+  Member addLearner() {
+    Member leader = leader();
+    Member learner = new Member(this, members.size() + 1L, List.of());
+    // An engine may refuse a change before its leader has applied an entry of its own term.
+    leader.propose();
+    boolean isReady = converges();
+    Command change = leader.change(ConfigurationChange.Kind.ADD_LEARNER, learner.id());
+    if (!isReady || !converges() || !change.isApplied()) {
+      throw new BrokenRule(ConsensusRules.C8, "a learner cannot be added: " + change);
+    }
+    members.add(learner);
+    learner.start();
+    if (!converges() || !tells(leader())) {
+      throw new BrokenRule(ConsensusRules.C8, "a new learner does not catch up within a minute");
+    }
+    return learner;
+  }
+
   /** The member of a single-member cluster. */
   Member alone() {
     return members.getFirst();
@@ -126,12 +153,13 @@ final class Cluster {
   private Optional<Member> findLeader() {
     return running().stream()
         .filter(member -> member.consensus().status().leadership().self())
-        .filter(member -> followersOf(member) * 2 > members.size())
+        .filter(member -> followersOf(member) * 2 > voters)
         .findAny();
   }
 
   private long followersOf(Member leader) {
-    return running().stream()
+    return voters().stream()
+        .filter(Member::isRunning)
         .filter(member -> {
           var seen = member.consensus().status().leadership();
           var own = leader.consensus().status().leadership();
@@ -150,10 +178,13 @@ final class Cluster {
         WAIT_MILLIS_MAX);
   }
 
-  /** Returns a running member other than the leader. */
+  /** Returns a running voter other than the leader. */
   Member follower() {
     Member leader = leader();
-    return running().stream().filter(member -> member != leader).findFirst().orElseThrow();
+    return voters().stream()
+        .filter(member -> member.isRunning() && member != leader)
+        .findFirst()
+        .orElseThrow();
   }
 
   /** Waits until all running members have applied the same entries; returns whether they have. */

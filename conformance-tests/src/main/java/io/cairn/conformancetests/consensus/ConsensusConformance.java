@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.cairn.conformancetests.report.Level;
+import io.cairn.conformancetests.report.Remark;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.consensus.ConfigurationChange.Kind;
 import io.cairn.spi.consensus.Consensus;
@@ -344,17 +345,40 @@ public abstract class ConsensusConformance extends RoleRules {
   }
 
   @Nested
+  @TestsRule(ConsensusRules.C17)
+  @DisplayName("C17 a majority that vouches for a term confirms its leader")
+  class Vouching {
+    @ParameterizedTest
+    @EnumSource
+    void noMajorityVouchesForAReplacedLeader(VouchedTerms.Replacement replacement) {
+      Cluster cluster = clusterOf(3);
+      if (cluster.leader().consensus().vouchedTerm() == 0) {
+        throw Remark.NOT_APPLICABLE.abort("the engine vouches for no term");
+      }
+
+      new VouchedTerms(cluster).replaceLeader(replacement);
+    }
+  }
+
+  @Nested
   @TestsRule(ConsensusRules.ALL)
   @DisplayName("All rules hold for a member that is far behind")
   class Lagging {
     @ParameterizedTest
     @EnumSource
     void memberIsUsedWhileItCatchesUp(RandomFaults.Lag lag) {
-      for (boolean losesLeader : List.of(false, true)) {
-        requireNone(
-            new RandomFaults(clusterOf(3)).runWithLag(lag, losesLeader),
-            "a member catches up after " + lag);
+      catchUp(Role.FOLLOWER, lag, false);
+      catchUp(Role.FOLLOWER, lag, true);
+      if (lag == RandomFaults.Lag.A_SNAPSHOT || Level.ofThisRun() == Level.FULL) {
+        catchUp(Role.LEARNER, lag, false);
       }
+    }
+
+    private void catchUp(Role role, RandomFaults.Lag lag, boolean losesLeader) {
+      Cluster cluster = clusterOf(3);
+      requireNone(
+          new RandomFaults(cluster).runWithLag(role.in(cluster), lag, losesLeader),
+          "a " + role + " catches up after " + lag);
     }
   }
 
@@ -367,6 +391,9 @@ public abstract class ConsensusConformance extends RoleRules {
     void responsesAreCorrectUnderFaults(long seed) {
       int size = replicates() ? List.of(1, 3, 3, 5).get((int) (seed & 3)) : 1;
       Cluster cluster = new Cluster(fixture(), seed, size);
+      if (replicates() && (seed & 4) != 0) {
+        var _ = cluster.addLearner();
+      }
 
       List<String> violations = new RandomFaults(cluster).run(Level.ofThisRun().pick(300, 1_500));
 

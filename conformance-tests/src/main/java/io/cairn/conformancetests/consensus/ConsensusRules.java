@@ -23,10 +23,11 @@ final class ConsensusRules {
   static final String C14 = "C14";
   static final String C15 = "C15";
   static final String C16 = "C16";
+  static final String C17 = "C17";
 
   /**
-   * The rule ID under which runs with random faults are reported. Such a run can violate any of the
-   * rules.
+   * The rule ID under which runs with random faults are reported. Such a run can violate any of
+   * these rules.
    */
   static final String ALL = "C1-C16";
 
@@ -88,6 +89,10 @@ final class ConsensusRules {
                   C16,
                   "a member that reports itself as leader after a read index was the leader"
                       + " when it requested the index"),
+              Rule.must(
+                  C17,
+                  "if a majority vouches for a term, no later term has had a leader, and the"
+                      + " leader's status shows every commit"),
               Rule.must(
                   ALL,
                   "all rules hold under random proposals, reads, crashes, power cuts,"

@@ -72,6 +72,31 @@ final class RandomFaults {
     return settle();
   }
 
+  /**
+   * Separates some members from a majority, which goes on writing, and uses them meanwhile. Returns
+   * the violations.
+   */
+  List<String> runIsolated(List<Member> minority) {
+    List<Member> others =
+        cluster.members().stream().filter(each -> !minority.contains(each)).toList();
+    if (minority.size() == 1) {
+      cluster.network().isolate(minority.getFirst().id()); // This also cuts it off a shared log.
+    }
+    for (Member inside : minority) {
+      for (Member outside : others) {
+        cluster.network().cut(inside.id(), outside.id(), true);
+        cluster.network().cut(outside.id(), inside.id(), true);
+      }
+    }
+    for (int step = 0; step < 40; step++) {
+      others.getFirst().propose();
+      world.passMillis(Cluster.HEARTBEAT_MILLIS);
+      minority.forEach(this::read);
+      minority.get(step % minority.size()).propose();
+    }
+    return settle();
+  }
+
   /** What a member has missed. */
   enum Lag {
     MANY_ENTRIES,
@@ -81,8 +106,7 @@ final class RandomFaults {
   }
 
   /** Leaves a member far behind, and uses it while it catches up. Returns the violations. */
-  List<String> runWithLag(Lag lag, boolean losesLeader) {
-    Member behind = cluster.follower();
+  List<String> runWithLag(Member behind, Lag lag, boolean losesLeader) {
     cluster.network().isolate(behind.id());
     for (int batch = 0; batch < (lag == Lag.LARGE_ENTRIES ? 8 : 20); batch++) {
       Member leader = cluster.leader();

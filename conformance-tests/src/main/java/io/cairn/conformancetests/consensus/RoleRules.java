@@ -19,17 +19,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests the rules on a leader and on a follower, for each kind of call, and while calls overlap.
+ * Tests the rules on a leader, a follower and a learner, for each kind of call, and while calls
+ * overlap.
  */
 abstract class RoleRules extends SoleMemberRules {
   /** The member on which a test acts. */
   enum Role {
     LEADER,
-    FOLLOWER;
+    FOLLOWER,
+    LEARNER;
 
     Member in(Cluster cluster) {
       cluster.tells(cluster.leader());
-      return this == LEADER ? cluster.leader() : cluster.follower();
+      return switch (this) {
+        case LEADER -> cluster.leader();
+        case FOLLOWER -> cluster.follower();
+        case LEARNER -> cluster.addLearner();
+      };
     }
   }
 
@@ -51,9 +57,71 @@ abstract class RoleRules extends SoleMemberRules {
     @EnumSource
     @TestsRule(ConsensusRules.C7)
     void readsOverlapWritesAndEachOther(RandomFaults.Event event) {
+      Cluster cluster = clusterOf(3);
+      var _ = cluster.addLearner();
+
       requireNone(
-          new RandomFaults(clusterOf(3)).runBusy(event),
+          new RandomFaults(cluster).runBusy(event),
           "all members read and propose each millisecond (event: " + event + ")");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @TestsRule(ConsensusRules.C7)
+    void isolatedMemberMissesAWriteAndServesNoStaleRead(Role role) {
+      Cluster cluster = clusterOf(3);
+      requireNone(
+          new RandomFaults(cluster).runIsolated(List.of(role.in(cluster))),
+          "a " + role + " is cut off");
+    }
+
+    /** A learner has no vote, so it adds nothing to a majority. */
+    @ParameterizedTest
+    @EnumSource(names = {"LEADER", "FOLLOWER"})
+    @TestsRule({ConsensusRules.C2, ConsensusRules.C7})
+    void voterWithLearnersIsStillAMinority(Role role) {
+      requireOwnLog();
+      Cluster cluster = clusterOf(3);
+      List<Member> minority = List.of(cluster.addLearner(), cluster.addLearner(), role.in(cluster));
+
+      requireNone(
+          new RandomFaults(cluster).runIsolated(minority),
+          "a " + role + " and two learners are cut off together");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @TestsRule({ConsensusRules.C1, ConsensusRules.C3, ConsensusRules.C10})
+    void memberProposesAndResumesAfterAPowerCut(Role role) {
+      Cluster cluster = clusterOf(3);
+      Member member = role.in(cluster);
+      List<Command> commands = propose(member, 10);
+      assertThat(cluster.converges()).as(CONVERGENCE).isTrue();
+      member.machine().barrier();
+      commands.addAll(propose(member, 10));
+      assertThat(cluster.converges()).as(CONVERGENCE).isTrue();
+
+      member.cutPower();
+      member.start();
+
+      assertThat(cluster.converges()).as(CONVERGENCE).isTrue();
+      requireNone(cluster.ledger().breaches(), "a " + role + " restarts");
+      assertThat(commands).allMatch(command -> command.isApplied() && command.responses() == 1);
+      assertThat(member.machine().applied()).isEqualTo(cluster.ledger().texts());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @TestsRule(ConsensusRules.C5)
+    void proposalOfAnIsolatedMemberEndsInTime(Role role) {
+      Cluster cluster = clusterOf(3);
+      Member member = role.in(cluster);
+      cluster.network().isolate(member.id());
+
+      Command command = member.propose();
+      cluster.world().passMillis(Cluster.REQUEST_MILLIS + 2L * Cluster.ELECTION_MILLIS);
+
+      assertThat(command.drops()).as(command.toString()).hasSize(1);
     }
 
     @ParameterizedTest

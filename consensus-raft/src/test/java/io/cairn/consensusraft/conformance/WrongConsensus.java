@@ -18,12 +18,15 @@ import org.jspecify.annotations.Nullable;
 /** A correct engine that reports wrong results to callers in one way. */
 final class WrongConsensus implements Consensus {
   private final Flaw flaw;
+  private final long id;
   private final Consensus right;
   private @Nullable StateMachine machine;
   private CompletableFuture<Long> running = CompletableFuture.completedFuture(0L);
   private Leadership led = Leadership.NONE;
+  private long followedTerm;
 
-  private WrongConsensus(Flaw flaw, Consensus right) {
+  private WrongConsensus(Flaw flaw, long id, Consensus right) {
+    this.id = id;
     this.flaw = flaw;
     this.right = right;
   }
@@ -39,7 +42,8 @@ final class WrongConsensus implements Consensus {
             surroundings.events(),
             surroundings.exit(),
             surroundings.network());
-    return new WrongConsensus(flaw, new RaftFixture().member(bounded(flaw, options), wrong));
+    return new WrongConsensus(
+        flaw, options.memberId(), new RaftFixture().member(bounded(flaw, options), wrong));
   }
 
   private static ConsensusOptions bounded(Flaw flaw, ConsensusOptions options) {
@@ -130,6 +134,7 @@ final class WrongConsensus implements Consensus {
       return right.readIndex().thenApply(index -> Math.min(index, page));
     }
     return flaw == Flaw.C7_READS_WHAT_IT_HAS
+            || (flaw == Flaw.C7_A_LEARNER_READS_ALONE && status().configuration().isLearner(id))
         ? CompletableFuture.completedStage(status().appliedIndex())
         : right.readIndex();
   }
@@ -152,10 +157,26 @@ final class WrongConsensus implements Consensus {
     if (status.leadership().self()) {
       led = status.leadership();
     }
+    if (flaw == Flaw.C17_SHOWS_COMMITS_LATE) {
+      return new ConsensusStatus(
+          status.leadership(),
+          Math.max(0, status.committedIndex() - 1),
+          status.appliedIndex(),
+          status.configuration());
+    }
     return flaw == Flaw.C16_STILL_CLAIMS_ITS_TERM && led.self()
         ? new ConsensusStatus(
             led, status.committedIndex(), status.appliedIndex(), status.configuration())
         : status;
+  }
+
+  @Override
+  public long vouchedTerm() {
+    Leadership known = right.status().leadership();
+    if (known.leader() != 0) {
+      followedTerm = known.term();
+    }
+    return flaw == Flaw.C17_VOUCHES_UNTIL_IT_HEARS_OF_A_LEADER ? followedTerm : right.vouchedTerm();
   }
 
   @Override

@@ -17,9 +17,9 @@ final class PostgresKitTest {
     assertThat(report.conformant()).as(report::toText).isTrue();
     assertThat(report.resultsWith(Outcome.NOT_APPLICABLE))
         .extracting(result -> result.rule().id())
-        .containsExactly("C11");
+        .containsExactly("C11", "C17");
     assertThat(report.resultsWith(Outcome.PASSED))
         .as(report::toText)
-        .hasSize(ConsensusExamination.catalogue().rules().size() - 1);
+        .hasSize(ConsensusExamination.catalogue().rules().size() - 2);
   }
 }

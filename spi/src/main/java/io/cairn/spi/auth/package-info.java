@@ -18,8 +18,8 @@
  *   <li>A3 A view never changes; {@code check} on it may be called from any thread and never
  *       blocks.
  *   <li>A4 While authentication is disabled, every check passes and credentials are ignored.
- *   <li>A5 A credential that is present but not valid is refused; the caller never counts as
- *       anonymous.
+ *   <li>A5 A credential that is present but not valid is refused. The caller neither counts as
+ *       anonymous, nor as the user of another credential, such as its certificate.
  *   <li>A6 Users, roles and settings are stored as {@link io.cairn.spi.auth.AccessTable} says, so
  *       that backups can be exchanged with etcd.
  *   <li>A7 For {@code UserAdd} and {@code UserChangePassword}, {@code apply} gets the hash in place

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Replicates commands to all members in the same order (C1-C16).
+ * Replicates commands to all members in the same order (C1-C17).
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> Only {@link #start} and {@link #stop}. <b>Ownership.</b>
  * A proposal and its payload belong to the engine until they are applied or dropped.
@@ -99,10 +99,10 @@ public interface Consensus {
   }
 
   /**
-   * A term for whose leader this member vouches, or 0. If a majority of the voters, as that
-   * leader's {@link #status} lists them, return the term, no later term had a leader before the
-   * first of those calls. The leader's status must also show each commit before another member can.
-   * The kernel then serves renewals and the leader's reads while {@link #readIndex} is slow.
+   * Returns the term that this member takes for the current one, or 0 to promise nothing (C17). A
+   * member must stop returning a term before it helps to elect the leader of a later one. With the
+   * terms of a majority, the kernel serves renewals and the leader's reads while {@link #readIndex}
+   * is slow.
    */
   default long vouchedTerm() {
     return 0;

@@ -56,6 +56,10 @@
  *       tryReadIndex} has yielded an index, no later term had a leader when that method was called.
  *       A read index alone proves nothing about leadership, so a lease is renewed only after
  *       obtaining a read index and then checking the status.
+ *   <li>C17 If a majority of the voters return the same term from {@code vouchedTerm}, no later
+ *       term had a leader before the first of those calls. The voters are those in the status of
+ *       that term's leader. That status shows each commit before another member applies it. An
+ *       engine that cannot promise both returns 0.
  * </ul>
  *
  * <p>Each member may have its own log, as in Raft, or all may share one external log ({@link
