@@ -2,6 +2,7 @@
 package io.cairn.conformancetests;
 
 import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.cairn.conformancetests.forwarding.ForwardingEngine;
@@ -13,6 +14,7 @@ import io.cairn.spi.storage.Table;
 import io.cairn.spi.store.Bytes;
 import java.io.Closeable;
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -25,26 +27,36 @@ import java.util.List;
  * have no checksum, so the whole log must fit into one sector.
  */
 final class AppendingEngine implements ForwardingEngine {
+  /** How the engine differs from the plain and correct one. */
+  enum Variant {
+    NONE,
+    KEEPS_THE_TAIL,
+    MAPS,
+    MAPS_WITHOUT_SYNC
+  }
+
   private static final int SECTOR_BYTES = 512;
 
   private final StorageEngine memory;
   private final List<Table> tables;
   private final FileChannel log;
+  private final Variant variant;
   private int end;
 
-  AppendingEngine(StorageOptions options, boolean truncates) {
+  AppendingEngine(StorageOptions options, Variant variant) {
+    this.variant = variant;
     memory = new ModelEngine(options, null);
     tables = options.tables();
     Path file = options.directory().resolve("log");
     try (FileChannel names = FileChannel.open(options.directory())) {
-      log = FileChannel.open(file, CREATE, WRITE);
+      log = FileChannel.open(file, CREATE, READ, WRITE);
       names.force(true);
       ByteBuffer all = ByteBuffer.wrap(Files.readAllBytes(file));
       while (all.hasRemaining() && all.get(end) != 0) {
         memory.commit(decode(all));
         end = all.position();
       }
-      if (truncates) {
+      if (variant != Variant.KEEPS_THE_TAIL) {
         log.truncate(end).force(true);
       }
     } catch (IOException e) {
@@ -72,12 +84,26 @@ final class AppendingEngine implements ForwardingEngine {
       record.put((byte) (mutation instanceof Mutation.Put ? 1 : 0));
       fields.forEach(field -> record.put((byte) field.length()).put(field.asByteBuffer()));
     }
-    onDisk(() -> end += log.write(record.flip(), end));
+    onDisk(() -> end += append(record.flip()));
+  }
+
+  private int append(ByteBuffer record) throws IOException {
+    if (variant != Variant.MAPS && variant != Variant.MAPS_WITHOUT_SYNC) {
+      return log.write(record, end);
+    }
+    try (Arena arena = Arena.ofConfined()) {
+      log.map(FileChannel.MapMode.READ_WRITE, end, record.limit(), arena)
+          .asByteBuffer()
+          .put(record);
+      return record.limit();
+    }
   }
 
   @Override
   public void barrier() {
-    onDisk(() -> log.force(true));
+    if (variant != Variant.MAPS_WITHOUT_SYNC) {
+      onDisk(() -> log.force(true));
+    }
   }
 
   @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.common.io.Closer;
+import io.cairn.conformancetests.AppendingEngine.Variant;
 import io.cairn.conformancetests.disk.Fault;
 import io.cairn.conformancetests.explore.Explorer;
 import io.cairn.conformancetests.explore.Step;
@@ -129,9 +130,18 @@ final class ExplorerTest {
                 i -> Steps.commit(Steps.put(Steps.A, "%02x".formatted(i), Steps.noise(30, i))))
             .toArray(Step[]::new);
 
-    appending(true).replayWithPowerCuts(commits);
-    assertThatThrownBy(() -> appending(false).replayWithPowerCuts(commits))
+    appending(Variant.NONE).replayWithPowerCuts(commits);
+    assertThatThrownBy(() -> appending(Variant.KEEPS_THE_TAIL).replayWithPowerCuts(commits))
         .hasMessageContaining("a commit takes the place of the first lost one");
+  }
+
+  @Test
+  void engineThatMapsItsFileIsJudgedByItsSyncs() {
+    Step[] steps = {Steps.commit(Steps.put(Steps.A, "01", Steps.noise(30, 1))), Steps.barrier()};
+
+    appending(Variant.MAPS).replayWithPowerCuts(steps);
+    assertThatThrownBy(() -> appending(Variant.MAPS_WITHOUT_SYNC).replayWithPowerCuts(steps))
+        .hasMessageContaining("the power is cut");
   }
 
   @Test
@@ -193,8 +203,8 @@ final class ExplorerTest {
     return new Explorer(new ModelBackend(flaw), directory, directory);
   }
 
-  private Explorer appending(boolean truncates) {
-    return opening(options -> new AppendingEngine(options, truncates));
+  private Explorer appending(Variant variant) {
+    return opening(options -> new AppendingEngine(options, variant));
   }
 
   private Explorer opening(Function<StorageOptions, StorageEngine> engines) {

@@ -9,6 +9,7 @@ import io.cairn.conformancetests.disk.Cut;
 import io.cairn.conformancetests.disk.Fault;
 import io.cairn.conformancetests.disk.Recording;
 import io.cairn.conformancetests.disk.Trace;
+import io.cairn.conformancetests.disk.UntraceableException;
 import io.cairn.conformancetests.report.Remark;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.archive.ObjectStore;
@@ -44,6 +45,8 @@ abstract class LocalFileRules {
     void run() throws IOException;
   }
 
+  private record Rehearsal(Recording recording, List<Set<String>> stored) {}
+
   private final String location = "kit-" + UUID.randomUUID();
   private int stores;
 
@@ -53,13 +56,9 @@ abstract class LocalFileRules {
   @TestsRule(ArchiveRules.B1)
   void objectsSurvivePowerCuts(TestReporter reporter) throws IOException {
     if (isTraceable(reporter)) {
-      String traced = newLocation();
-      try (Trace trace = Trace.start(directoryOf(traced))) {
-        List<Set<String>> stored = work(traced, trace);
-        assertThat(stored.getLast()).containsAll(NAMES);
-        Recording recording = trace.finish();
-        cutPower(recording, recording.cuts(), stored);
-      }
+      Rehearsal rehearsal = rehearse();
+      assertThat(rehearsal.stored.getLast()).containsAll(NAMES);
+      cutPower(rehearsal.recording, rehearsal.recording.cuts(), rehearsal.stored);
     }
   }
 
@@ -70,12 +69,7 @@ abstract class LocalFileRules {
     if (!isTraceable(reporter)) {
       return;
     }
-    String first = newLocation();
-    Recording rehearsal;
-    try (Trace trace = Trace.start(directoryOf(first))) {
-      work(first, trace);
-      rehearsal = trace.finish();
-    }
+    Recording rehearsal = rehearse().recording;
 
     for (Fault.Site site : rehearsal.sites(fault).stream().limit(8).toList()) {
       String faulty = newLocation();
@@ -211,6 +205,22 @@ abstract class LocalFileRules {
       throw Remark.NOT_TRIED.abort("disk faults and power cuts (" + obstacle.get() + ")");
     }
     return true;
+  }
+
+  private Rehearsal rehearse() throws IOException {
+    Rehearsal first = record();
+    // A trace learns that it must watch mapped files only when one has been synced.
+    return first.recording.cuts().isEmpty() ? record() : first;
+  }
+
+  private Rehearsal record() throws IOException {
+    String traced = newLocation();
+    try (Trace trace = Trace.start(directoryOf(traced))) {
+      List<Set<String>> stored = work(traced, trace);
+      return new Rehearsal(trace.finish(), stored);
+    } catch (UntraceableException e) {
+      throw Remark.NOT_TRIED.abort("disk faults and power cuts (" + e.getMessage() + ")");
+    }
   }
 
   private String newLocation() {

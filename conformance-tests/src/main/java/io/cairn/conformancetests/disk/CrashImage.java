@@ -4,8 +4,6 @@ package io.cairn.conformancetests.disk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,8 +16,6 @@ import java.util.TreeMap;
  * power cut at a given moment.
  */
 final class CrashImage {
-  private static final int SECTOR_BYTES = 512;
-
   /** What happens to the unsynced changes of one file. */
   private enum Fate {
     LOST,
@@ -63,12 +59,9 @@ final class CrashImage {
         Files.createDirectories(directory.resolve(entry.getKey()));
         continue;
       }
-      if (file.mapped && random.nextBoolean()) {
-        continue;
-      }
       byte[] content = contents.get(file);
       if (content == null) {
-        content = file.mapped ? garbage(file) : content(file.changes);
+        content = content(file.changes);
         contents.put(file, content);
       }
       Files.write(directory.resolve(entry.getKey()), content);
@@ -108,12 +101,6 @@ final class CrashImage {
     return names;
   }
 
-  private byte[] garbage(Inode file) {
-    byte[] garbage = new byte[(int) file.size];
-    random.nextBytes(garbage);
-    return garbage;
-  }
-
   private byte[] content(List<Change> changes) {
     Fate fate =
         switch (loss) {
@@ -126,17 +113,14 @@ final class CrashImage {
             .filter(change -> change.begun <= moment && change.durable > moment)
             .toList();
     int inOrder = random.nextInt(pending.size() + 1);
-    Contents contents = new Contents();
+    FileContents contents = new FileContents();
     int seen = 0;
-    int settled = 0;
     for (Change change : changes) {
       if (change.begun > moment) {
         break;
       }
       if (change.durable <= moment) {
-        contents.take(change);
-        contents.written.set(Math.min(settled, contents.size), contents.size);
-        settled = contents.size;
+        contents.takeDurable(change);
         continue;
       }
       switch (fate) {
@@ -162,73 +146,5 @@ final class CrashImage {
       seen++;
     }
     return endsAtGap ? contents.bytesBeforeGap() : contents.bytes();
-  }
-
-  /** The content of a file, built by replaying its changes. */
-  private static final class Contents {
-    private byte[] bytes = new byte[1 << 16];
-    private int size;
-    private final BitSet written = new BitSet();
-
-    void take(Change change) {
-      switch (change) {
-        case Change.Write write -> put(write.at, write.data, 0, write.data.length);
-        case Change.Resize resize -> {
-          int to = (int) (resize.mayShrink ? resize.size : Math.max(size, resize.size));
-          grow(to);
-          if (to < size) {
-            Arrays.fill(bytes, to, size, (byte) 0);
-          }
-          written.set(Math.min(size, to), to);
-          size = to;
-        }
-        case Change.Naming _ ->
-            throw new IllegalStateException("expected a file change, but found a directory change");
-      }
-    }
-
-    /**
-     * Applies a torn write: only a random subset of its sectors is written. The file may grow even
-     * if no sector is written. Changes other than writes are ignored.
-     */
-    void takeTorn(Change change, SplittableRandom random) {
-      if (!(change instanceof Change.Write write)) {
-        return;
-      }
-      if (random.nextBoolean()) {
-        put(write.at + write.data.length, write.data, 0, 0);
-      }
-      for (int from = 0; from < write.data.length; ) {
-        // Sector boundaries are relative to the file, not to the write.
-        int length = (int) (SECTOR_BYTES - (write.at + from) % SECTOR_BYTES);
-        int to = Math.min(write.data.length, from + length);
-        if (random.nextBoolean()) {
-          put(write.at, write.data, from, to);
-        }
-        from = to;
-      }
-    }
-
-    private void put(long at, byte[] data, int from, int to) {
-      int end = Math.toIntExact(at + to);
-      grow(end);
-      System.arraycopy(data, from, bytes, (int) at + from, to - from);
-      written.set((int) at + from, end);
-      size = Math.max(size, end);
-    }
-
-    private void grow(int to) {
-      if (to > bytes.length) {
-        bytes = Arrays.copyOf(bytes, Math.max(to, 2 * bytes.length));
-      }
-    }
-
-    byte[] bytesBeforeGap() {
-      return Arrays.copyOf(bytes, Math.min(size, written.nextClearBit(0)));
-    }
-
-    byte[] bytes() {
-      return Arrays.copyOf(bytes, size);
-    }
   }
 }

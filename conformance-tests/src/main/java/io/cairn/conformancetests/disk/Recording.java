@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.disk;
 
+import com.google.common.collect.Sets;
 import io.cairn.conformancetests.disk.Cut.Loss;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -35,6 +37,10 @@ public final class Recording {
   private final Map<String, Integer> ordinals = new TreeMap<>();
   private final Set<String> mapped = new TreeSet<>();
   private final OtherCalls others = new OtherCalls();
+  private List<MappedSyncs.Reading> readings = List.of();
+  private long lastReading;
+  private @Nullable Inode beingRead;
+  private boolean syncsMappedFiles;
   private Fault.@Nullable Site faulted;
   private long marksDescriptor = -1;
   private int mark = -1;
@@ -95,7 +101,8 @@ public final class Recording {
     new CrashImage(new SplittableRandom(seed), cut, endsAtGap).write(namings, image);
   }
 
-  void read(Path output) throws IOException {
+  void read(Path output, List<MappedSyncs.Reading> atSyncs) throws IOException {
+    readings = atSyncs;
     SystemCall.readAll(output, this::take);
   }
 
@@ -108,6 +115,32 @@ public final class Recording {
         .allMatch(site -> site.mark() > mark || allNames().anyMatch(site.file()::equals));
   }
 
+  /** Whether a sync may have stored data that was written through a memory map. */
+  boolean syncsMappedFiles() {
+    return syncsMappedFiles;
+  }
+
+  /**
+   * Compares the names and sizes with those of the real directory, which must be at rest. A
+   * difference shows a change by a call that the trace lacks, such as those of io_uring.
+   */
+  void requireNothingMissed() throws IOException {
+    Map<String, Long> recorded = new TreeMap<>();
+    names.forEach((name, file) -> recorded.put(name, file.size));
+    Map<String, Long> real = new TreeMap<>();
+    try (Stream<Path> present = Files.walk(directory)) {
+      for (Path path : present.toList()) {
+        real.put(
+            directory.relativize(path).toString(), Files.isDirectory(path) ? 0 : Files.size(path));
+      }
+    }
+    for (String name : Sets.union(real.keySet(), recorded.keySet())) {
+      if (!Objects.equals(real.get(name), recorded.get(name))) {
+        throw new UntraceableException("a change of '" + name + "'");
+      }
+    }
+  }
+
   void markIncomplete() {
     complete = false;
   }
@@ -118,6 +151,11 @@ public final class Recording {
   }
 
   private void take(SystemCall call) {
+    if (call.name().equals("fcntl")
+        && call.result() >= 0
+        && call.plain().get(1).startsWith("F_DUPFD")) {
+      duplicated(call);
+    }
     if (OtherCalls.covers(call.name())) {
       String file = fileOf(call);
       if (file != null) {
@@ -152,6 +190,9 @@ public final class Recording {
             "symlinkat" ->
             usedByName(call);
         case "statfs" -> {}
+        case "msync" -> syncsMappedFiles |= !mapped.isEmpty() && call.says("MS_SYNC");
+        case "sync", "io_submit", "io_uring_enter" ->
+            throw new UntraceableException("the system call " + call.name());
         default -> used(call, call.number(call.name().equals("mmap") ? 4 : 0));
       }
     }
@@ -224,8 +265,12 @@ public final class Recording {
 
   private void used(SystemCall call, long number) {
     if (number == marksDescriptor && call.name().equals("lseek")) {
-      mark++;
-      cutAt(call.ended(), "", Loss.EVERYTHING, Loss.CONTENT);
+      if (call.result() == 0) {
+        mark++;
+        cutAt(call.ended(), "", Loss.EVERYTHING, Loss.CONTENT);
+      } else if (call.result() <= readings.size()) {
+        took(readings.get((int) call.result() - 1), call);
+      }
     }
     Descriptor descriptor = descriptors.get(number);
     if (descriptor == null) {
@@ -237,7 +282,7 @@ public final class Recording {
       return;
     }
     switch (call.name()) {
-      case "dup", "dup2", "dup3" -> descriptors.put(call.result(), descriptor);
+      case "dup", "dup2", "dup3" -> duplicated(call);
       case "write", "writev", "pwrite64", "pwritev", "pwritev2" -> written(call, descriptor);
       case "read", "readv" -> descriptor.position += call.result();
       case "pread64", "preadv" -> {}
@@ -245,6 +290,7 @@ public final class Recording {
       case "fsync", "fdatasync" -> {
         cutAt(call.ended() - 1, call.name(), Loss.SOMETHING, Loss.NOTHING);
         file.sync(call);
+        syncsMappedFiles |= file.mapped;
       }
       case "ftruncate" -> resize(call, file, call.numberFromEnd(0), true);
       case "fallocate" -> {
@@ -259,6 +305,37 @@ public final class Recording {
         }
       }
       default -> throw new UntraceableException("the system call " + call.name());
+    }
+  }
+
+  private void duplicated(SystemCall call) {
+    Descriptor original = descriptors.get(call.number(0));
+    if (original != null) {
+      descriptors.put(call.result(), original);
+    }
+  }
+
+  /**
+   * What has changed in a mapped file counts as written when the reading begins, and as synced when
+   * it ends. Other threads may write meanwhile, so the only cut is at the end.
+   */
+  private void took(MappedSyncs.Reading reading, SystemCall seek) {
+    if (seek.result() != lastReading) {
+      lastReading = seek.result();
+      Inode file = names.get(directory.relativize(reading.file()).toString());
+      if (file == null) {
+        markIncomplete(); // Another thread has just renamed it.
+      } else if (file.mapped) {
+        if (reading.blocks().isEmpty() && reading.offset() < file.size) {
+          throw new UntraceableException("the sync of a mapped file that cannot be read");
+        }
+        file.writeDifferences(seek, reading.offset(), reading.blocks());
+        beingRead = file;
+      }
+    } else if (beingRead != null) {
+      beingRead.sync(seek, reading.offset(), reading.length());
+      beingRead = null;
+      cutAt(seek.ended() - 1, "the sync of a mapped file", Loss.SOMETHING, Loss.NOTHING);
     }
   }
 
@@ -320,7 +397,7 @@ public final class Recording {
   }
 
   private void cutAt(long moment, String call, Loss... losses) {
-    if (mark >= 0) {
+    if (mark >= 0 && beingRead == null) {
       Stream.of(losses).forEach(loss -> cuts.add(new Cut(moment, mark, call, loss)));
     }
   }

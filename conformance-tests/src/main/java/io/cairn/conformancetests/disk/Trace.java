@@ -6,9 +6,6 @@ import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.ValueLayout;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +28,7 @@ public final class Trace implements AutoCloseable {
   private static final String CALLS =
       "?open,openat,?creat,close,dup,?dup2,dup3,write,writev,pwrite64,pwritev,pwritev2,lseek,fsync,"
           + "fdatasync,truncate,ftruncate,fallocate,?rename,?renameat,renameat2,?unlink,unlinkat,"
-          + "?mkdir,mkdirat,?rmdir,?link,linkat,?symlink,symlinkat,mmap,statfs";
+          + "?mkdir,mkdirat,?rmdir,?link,linkat,?symlink,symlinkat,mmap,msync,statfs,sync,syncfs,io_submit,?io_uring_enter";
 
   /**
    * Overwrites the start of {@code struct statfs}: ext4, 2^24 blocks of 4 KiB, none of them free.
@@ -48,6 +45,9 @@ public final class Trace implements AutoCloseable {
   /** A mark is a seek in this file. */
   private final FileChannel marks;
 
+  private final MappedSyncs syncs;
+  private final boolean hasFault;
+
   /** If there is a rehearsal, only the calls on its {@link #files} are recorded. */
   private final @Nullable Recording rehearsal;
 
@@ -60,6 +60,7 @@ public final class Trace implements AutoCloseable {
       Path directory, List<String> faults, @Nullable Recording rehearsal, boolean isMarked)
       throws IOException {
     this.isMarked = isMarked;
+    this.hasFault = !faults.isEmpty();
     this.directory = directory;
     this.rehearsal = rehearsal;
     files = rehearsal == null ? List.of() : rehearsal.allNames().map(directory::resolve).toList();
@@ -80,6 +81,8 @@ public final class Trace implements AutoCloseable {
       detach(strace);
       throw e;
     }
+    syncs = new MappedSyncs(directory, marks);
+    SyncTrap.listen(isMarked ? syncs : null);
   }
 
   /** Returns the reason why this process cannot be traced, if there is one. */
@@ -130,14 +133,21 @@ public final class Trace implements AutoCloseable {
   }
 
   /**
-   * Ends the trace, and returns what it has recorded.
+   * Ends the trace, and returns what it has recorded. The directory must be at rest.
+   *
+   * <p>The first trace of this process in which a mapped file is synced has no {@linkplain
+   * Recording#cuts cuts}, because only later traces see such files. Repeat that work.
    *
    * @throws UntraceableException if the recording cannot follow a system call
    */
   public Recording finish() throws IOException {
+    SyncTrap.listen(null);
     detach(strace);
     try {
-      recording.read(output);
+      recording.read(output, syncs.readings());
+      if (!hasFault) {
+        recording.requireNothingMissed();
+      }
     } catch (UntraceableException e) {
       if (files.isEmpty()) {
         throw e;
@@ -148,11 +158,20 @@ public final class Trace implements AutoCloseable {
     if (rehearsal != null && !recording.hasTemporaryFilesOf(rehearsal)) {
       recording.markIncomplete();
     }
+    if (recording.syncsMappedFiles() && !SyncTrap.isSet()) {
+      recording.markIncomplete();
+      try {
+        SyncTrap.set();
+      } catch (IOException e) {
+        throw new UntraceableException("writes through a memory map: " + e.getMessage());
+      }
+    }
     return recording;
   }
 
   @Override
   public void close() throws IOException {
+    SyncTrap.listen(null);
     detach(strace);
     marks.close();
     Files.deleteIfExists(output);
@@ -210,18 +229,11 @@ public final class Trace implements AutoCloseable {
    * names itself, which includes its descendants. If the call is refused, strace reports the
    * consequence.
    */
-  @SuppressWarnings("restricted") // The JDK has no API for prctl.
   static void letChildrenTrace() throws IOException {
-    Linker linker = Linker.nativeLinker();
     try {
-      linker
-          .downcallHandle(
-              linker.defaultLookup().findOrThrow("prctl"),
-              FunctionDescriptor.ofVoid(ValueLayout.JAVA_INT, ValueLayout.JAVA_LONG),
-              Linker.Option.firstVariadicArg(1))
-          .invokeExact(PR_SET_PTRACER, ProcessHandle.current().pid());
-    } catch (Throwable e) {
-      throw new IOException("cannot call prctl: " + e, e);
+      Libc.call("prctl", PR_SET_PTRACER, ProcessHandle.current().pid());
+    } catch (UntraceableException e) {
+      throw new IOException(e.getMessage(), e);
     }
   }
 }

@@ -17,9 +17,11 @@
  *       because journaling file systems keep directory changes in order.
  * </ul>
  *
- * <p>Files that are mapped for writing are treated as memory shared between processes, so images
- * omit them or fill them with garbage. This package works only on Linux. It knows no contract and
- * no plugin.
+ * <p>Writes through a memory map make no system call. A thread that syncs a mapped file is
+ * therefore held while the file is read, and the differences count as written just before that
+ * sync.
+ *
+ * <p>This package works only on Linux. It knows no contract and no plugin.
  */
 @NullMarked
 package io.cairn.conformancetests.disk;

@@ -241,7 +241,10 @@ final class DiskTrials {
         subject = new Subject(subject.backend(), subject.scratch(), subject.natives(), true);
       }
     }
-    return subject.inNewDirectory(directory -> record(directory, List.of(Contents.EMPTY), steps));
+    Subject.Work<Run> recorded = directory -> record(directory, List.of(Contents.EMPTY), steps);
+    Run run = subject.inNewDirectory(recorded);
+    // A trace learns that it must watch mapped files only when one has been synced.
+    return run.recording().cuts().isEmpty() ? subject.inNewDirectory(recorded) : run;
   }
 
   private Run record(Path directory, List<Contents> recoverable, List<Step> steps)
@@ -353,16 +356,14 @@ final class DiskTrials {
     return marks.get(1).contents();
   }
 
-  private String describe(Path image) throws IOException {
+  private static String describe(Path image) throws IOException {
     try (Stream<Path> files = Files.walk(image)) {
       return files
-              .filter(Files::isRegularFile)
-              .sorted()
-              .map(file -> image.relativize(file) + " (" + file.toFile().length() + " bytes)")
-              .toList()
-          + (mappedFiles.isEmpty()
-              ? ""
-              : "; writes through the memory maps of " + mappedFiles + " count as lost");
+          .filter(Files::isRegularFile)
+          .sorted()
+          .map(file -> image.relativize(file) + " (" + file.toFile().length() + " bytes)")
+          .toList()
+          .toString();
     }
   }
 }

@@ -37,7 +37,7 @@ public final class Explorer {
    * @param moments the number of distinct moments of these cuts
    * @param contents the number of distinct states that were recovered
    * @param lossy the number of cuts that lost commits, which is allowed
-   * @param mappedFiles the files that images lack or have with garbage
+   * @param mappedFiles the files that were mapped for writing
    * @param refusedZeros the cuts after which the engine reported damage only because an unsynced
    *     append read as zeros
    */

@@ -28,7 +28,7 @@ public final class PowerCuts {
    * @param moments the number of distinct moments at which the power was cut
    * @param contents the number of distinct contents found
    * @param lossy the number of images that had lost commits, which is allowed
-   * @param mappedFiles the files that were omitted from images or filled with garbage
+   * @param mappedFiles the files that were mapped for writing
    * @param recorded statistics of the recording
    * @param failures the images that failed. A run ends at the first failure that is not in {@code
    *     refusedZeros}, and then reports only that image

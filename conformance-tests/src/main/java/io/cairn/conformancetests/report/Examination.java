@@ -11,8 +11,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.ClassOrderer;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
 import org.junit.platform.launcher.LauncherSession;
@@ -27,6 +30,9 @@ import org.junit.platform.launcher.core.LauncherFactory;
  * thread-safe.
  */
 public final class Examination {
+  /** Ends the latest run early. Written by its thread, and read when the process exits. */
+  private static volatile @Nullable Supplier<Report> unfinished;
+
   private final Catalogue catalogue;
   private final String subject;
   private final Map<Class<?>, Object> given = new LinkedHashMap<>();
@@ -124,18 +130,38 @@ public final class Examination {
         LauncherSession session = LauncherFactory.openSession(config)) {
       given.forEach((type, value) -> Given.put(session.getStore(), type, value));
       Given.put(session.getStore(), RuleListener.class, listener);
+      Supplier<Report> report =
+          () ->
+              new Report(
+                      catalogue.kit(),
+                      subject,
+                      Level.ofThisRun(),
+                      parameters,
+                      began,
+                      Duration.ofNanos(System.nanoTime() - start),
+                      listener.results(),
+                      listener.strays())
+                  .withParameters(used.parameters());
+      unfinished =
+          () -> {
+            listener.giveUp();
+            return report.get().withParameters(Map.of(Report.STOPPED, "before its end"));
+          };
       session.getLauncher().execute(request);
-      parameters.putAll(used.parameters());
+      return report.get();
+    } finally {
+      if (!RuleListener.isExiting()) {
+        unfinished = null;
+      }
     }
-    return new Report(
-        catalogue.kit(),
-        subject,
-        Level.ofThisRun(),
-        parameters,
-        began,
-        Duration.ofNanos(System.nanoTime() - start),
-        listener.results(),
-        listener.strays());
+  }
+
+  /**
+   * Returns what the running examination has found, if there is one. Call this only from a shutdown
+   * hook. The rules whose tests have not finished count as not tested.
+   */
+  public static Optional<Report> findUnfinishedReport() {
+    return Optional.ofNullable(unfinished).map(Supplier::get);
   }
 
   /** Runs all tests of these classes, one after the other. */

@@ -34,6 +34,7 @@ public record Report(
     List<Failure> strays) {
 
   static final String CAPABILITIES = "capabilities";
+  static final String STOPPED = "stopped";
 
   private static final int UNTRIED_RULES_MAX = 20;
 
@@ -45,12 +46,16 @@ public record Report(
   }
 
   /**
-   * Whether the implementation meets the contract as far as it was tested: at least one rule was
-   * tested, no MUST rule failed, and no other failure occurred.
+   * Whether the implementation meets the contract as far as it was tested: the run was not stopped,
+   * at least one rule was tested, no MUST rule failed, and no other failure occurred.
    */
   public boolean conformant() {
     boolean tested = results.stream().anyMatch(result -> result.tests() > 0);
-    return tested && strays.isEmpty() && broken(Demand.MUST).isEmpty();
+    return tested && !hasFailed() && !parameters.containsKey(STOPPED);
+  }
+
+  private boolean hasFailed() {
+    return !strays.isEmpty() || !broken(Demand.MUST).isEmpty();
   }
 
   /** Returns the exit code: 0 if the implementation conforms, and otherwise 1. */
@@ -83,7 +88,11 @@ public record Report(
   /** Returns the verdict in one line, followed by a list of what this run did not test. */
   public String verdict() {
     StringBuilder line = new StringBuilder();
-    line.append(conformant() ? "CONFORMANT" : "NOT CONFORMANT");
+    if (parameters.containsKey(STOPPED) && !hasFailed()) {
+      line.append("STOPPED");
+    } else {
+      line.append(conformant() ? "CONFORMANT" : "NOT CONFORMANT");
+    }
     line.append(": ").append(kit).append(", ").append(subject);
     if (!broken(Demand.MUST).isEmpty()) {
       line.append(" breaks ").append(String.join(", ", broken(Demand.MUST)));

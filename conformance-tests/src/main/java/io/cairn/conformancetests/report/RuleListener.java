@@ -62,6 +62,7 @@ final class RuleListener implements TestExecutionListener {
   private final Map<String, Tally> tallies = new LinkedHashMap<>();
   private final List<Failure> strays = new ArrayList<>();
   private final Set<String> uncounted = new HashSet<>();
+  private final Set<TestIdentifier> finished = new HashSet<>();
   private @Nullable TestPlan plan;
   private int classesStarted;
   private long shownAt = System.nanoTime();
@@ -94,7 +95,7 @@ final class RuleListener implements TestExecutionListener {
 
   /** Whether the test with this unique id should still run. */
   synchronized boolean wants(String test) {
-    if (hasStopped()) {
+    if (hasStopped() || isExiting()) {
       return false;
     }
     return selection.rules().isEmpty()
@@ -148,11 +149,20 @@ final class RuleListener implements TestExecutionListener {
 
   @Override
   public synchronized void executionSkipped(TestIdentifier test, String reason) {
+    if (isExiting()) {
+      return;
+    }
+    finished.add(test);
     note(test, SKIPPED + (reason.equals(LEFT_OUT) ? "" : path(test) + ": ") + reason);
   }
 
   @Override
   public synchronized void executionFinished(TestIdentifier test, TestExecutionResult result) {
+    if (isExiting()) {
+      return; // The exit removes the files and processes of the test, which is not the subject's
+      // fault.
+    }
+    finished.add(test);
     switch (result.getStatus()) {
       case SUCCESSFUL -> {
         if (test.isTest() && !uncounted.contains(test.getUniqueId())) {
@@ -168,6 +178,33 @@ final class RuleListener implements TestExecutionListener {
         }
       }
       case FAILED -> failed(test, result.getThrowable());
+    }
+  }
+
+  static boolean isExiting() {
+    try {
+      var _ = Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
+      return false;
+    } catch (IllegalStateException _) {
+      return true;
+    }
+  }
+
+  /** Records that the tests that have not finished never will. */
+  synchronized void giveUp() {
+    if (plan != null) {
+      plan.getRoots().forEach(this::giveUp);
+    }
+  }
+
+  private void giveUp(TestIdentifier test) {
+    if (finished.contains(test)) {
+      return;
+    }
+    if (test.getSource().filter(MethodSource.class::isInstance).isPresent()) {
+      note(test, SKIPPED + "because the kit was stopped");
+    } else {
+      Objects.requireNonNull(plan).getChildren(test).forEach(this::giveUp);
     }
   }
 

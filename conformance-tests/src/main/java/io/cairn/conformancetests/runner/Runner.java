@@ -3,6 +3,7 @@ package io.cairn.conformancetests.runner;
 
 import io.cairn.conformancetests.internal.UsedOptions;
 import io.cairn.conformancetests.report.CannotRunException;
+import io.cairn.conformancetests.report.Examination;
 import io.cairn.conformancetests.report.KitCommand;
 import io.cairn.conformancetests.report.Level;
 import io.cairn.conformancetests.report.Options;
@@ -57,14 +58,46 @@ final class Runner {
       prepare(options);
       Optional<Path> json = fileFor(options.find("--json"));
       Optional<Path> html = fileFor(options.find("--html"));
-      Report report = examine(command, options);
-      out.print(report.toText());
-      write(json, report.toJson());
-      write(html, report.toHtml());
+      Thread whenStopped = new Thread(() -> publishUnfinished(json, html));
+      Runtime.getRuntime().addShutdownHook(whenStopped);
+      Report report;
+      try {
+        report = examine(command, options);
+      } finally {
+        withdraw(whenStopped);
+      }
+      publish(report, json, html);
       return report.exitCode();
     } catch (CannotRunException e) {
       err.println(e.getMessage());
       return USAGE;
+    }
+  }
+
+  private void publish(Report report, Optional<Path> json, Optional<Path> html)
+      throws CannotRunException {
+    out.print(report.toText());
+    write(json, report.toJson());
+    write(html, report.toHtml());
+  }
+
+  private void publishUnfinished(Optional<Path> json, Optional<Path> html) {
+    Optional<Report> report = Examination.findUnfinishedReport();
+    if (report.isPresent()) {
+      try {
+        publish(report.get(), json, html);
+      } catch (CannotRunException e) {
+        err.println(e.getMessage());
+      }
+    }
+  }
+
+  private static void withdraw(Thread hook) throws CannotRunException {
+    try {
+      var _ = Runtime.getRuntime().removeShutdownHook(hook);
+    } catch (IllegalStateException e) {
+      // The results of the last tests are missing, so only the hook may report.
+      throw new CannotRunException("the kit was stopped", e);
     }
   }
 

@@ -112,7 +112,7 @@ final class CrashImageTest {
   }
 
   @Test
-  void filesMappedForWritingAreMissingOrGarbage() throws IOException {
+  void mappingAFileDoesNotChangeWhatWasSynced() throws IOException {
     record(
         "1 openat(AT_FDCWD, 'D/shm', O_RDWR|O_CREAT, 0600) = 7",
         "1 openat(AT_FDCWD, 'D', O_RDONLY) = 8",
@@ -121,7 +121,19 @@ final class CrashImageTest {
         "1 fsync(7) = 0",
         "1 mmap(NULL, 1, PROT_READ|PROT_WRITE, MAP_SHARED, 7, 0) = 0x7f0000000000");
 
-    assertThat(images(7)).contains("").hasSizeGreaterThan(20);
+    assertThat(images(7)).containsExactly("shm=\0");
+  }
+
+  @Test
+  void descriptorFromFcntlIsFollowed() throws IOException {
+    Files.createFile(Files.createDirectory(scratch.resolve("D")).resolve("a"));
+    record(
+        "1 openat(AT_FDCWD, 'D/a', O_RDWR) = 7",
+        "1 fcntl(7, F_DUPFD_CLOEXEC, 3) = 9",
+        "1 write(9, 'x', 1) = 1",
+        "1 fsync(9) = 0");
+
+    assertThat(images(5)).containsExactly("a=x");
   }
 
   @Test
@@ -209,7 +221,7 @@ final class CrashImageTest {
     Files.write(record, text);
     Recording recording =
         new Recording(Files.createDirectories(directory), scratch.resolve("marks"));
-    recording.read(record);
+    recording.read(record, List.of());
     return recording;
   }
 }

@@ -8,6 +8,7 @@ import io.cairn.conformancetests.StorageKit;
 import io.cairn.conformancetests.TunedBackend;
 import io.cairn.conformancetests.consensus.ConsensusKit;
 import io.cairn.conformancetests.powercut.PowerCuts;
+import io.cairn.conformancetests.report.ChildJvm;
 import io.cairn.conformancetests.report.Level;
 import io.cairn.conformancetests.transport.TransportFixture;
 import io.cairn.conformancetests.transport.TransportKit;
@@ -19,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -92,6 +94,30 @@ final class RunnerTest {
     assertThat(output()).contains("mutationsApplyInOrder");
     assertThat(Files.readString(json))
         .contains("\"conformant\":false", "\"rule\":\"S3\",\"demand\":\"MUST\"");
+  }
+
+  @Test
+  void stoppedKitWritesTheReportThatItHas() throws Exception {
+    Path jar = JarOfBackend.write(directory.resolve("right.jar"), null);
+    Path json = directory.resolve("report.json");
+    Path text = directory.resolve("report.txt");
+    List<String> command = new ArrayList<>(ChildJvm.command(Main.class));
+    command.addAll(List.of("storage", "--jar=" + jar, "--json=" + json, "--effort=999999"));
+    Process kit = new ProcessBuilder(command).redirectOutput(text.toFile()).start();
+
+    try {
+      // By then, the quick tests of some rules have finished.
+      assertThat(kit.errorReader().lines().anyMatch(line -> line.startsWith("[6/"))).isTrue();
+    } finally {
+      var _ = kit.toHandle().destroy();
+    }
+
+    assertThat(kit.waitFor()).isNotZero();
+    assertThat(Files.readAllLines(text).getLast())
+        .startsWith("STOPPED: storage")
+        .contains("not tested")
+        .doesNotContain("(0 passed", "failed");
+    assertThat(json).content().contains("\"conformant\":false", "because the kit was stopped");
   }
 
   @Test
