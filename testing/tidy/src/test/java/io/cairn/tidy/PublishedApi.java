@@ -7,8 +7,10 @@ import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -122,6 +124,25 @@ final class PublishedApi {
   /** The {@linkplain Signatures signatures} that this build offers. */
   static SortedSet<String> ofThisBuild() {
     return of(PACKAGES, CLASSES, NAMES);
+  }
+
+  /** The published top-level classes, as the rows of a Markdown table: one for each package. */
+  static String asTable() {
+    Map<String, SortedSet<String>> packages = new TreeMap<>();
+    Stream.concat(
+            PACKAGES.stream().flatMap(PublishedApi::topLevelClasses),
+            Stream.concat(CLASSES.stream(), NAMES.stream()).map(PublishedApi::requirePublic))
+        .forEach(type ->
+            packages
+                .computeIfAbsent(type.getPackageName(), _ -> new TreeSet<>())
+                .add(
+                    "`%s`%s"
+                        .formatted(
+                            type.getSimpleName(), NAMES.contains(type.getName()) ? "\\*" : "")));
+    StringBuilder rows = new StringBuilder();
+    packages.forEach(
+        (name, types) -> rows.append("| `%s` | %s |\n".formatted(name, String.join(", ", types))));
+    return rows.toString();
   }
 
   /**

@@ -85,6 +85,21 @@ final class PublishedApiTest {
   }
 
   @Test
+  void manualListsThePublishedClasses() throws IOException {
+    Path page = tree.root().resolve("docs/reference/stable-classes.md");
+    String text = Files.readString(page);
+    String head = "|---|---|\n";
+    String expected = text.substring(0, text.indexOf(head)) + head + PublishedApi.asTable();
+    if (Boolean.getBoolean("docs.update")) {
+      Files.writeString(page, expected);
+    }
+
+    assertThat(page)
+        .as("to regenerate it: ./build test testing/tidy PublishedApiTest -Ddocs.update=true")
+        .hasContent(expected);
+  }
+
+  @Test
   void listedNameThatIsMissingFails() {
     List<String> none = List.of();
 
