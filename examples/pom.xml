@@ -17,21 +17,22 @@
   <name>Cairn examples</name>
   <description>What others build on Cairn, using published artifacts only.</description>
 
+  <!-- Each example's pom.xml stands alone. Its reactor.xml adds the linters and settings of Cairn's build. -->
   <modules>
-    <module>console</module>
-    <module>count-route</module>
-    <module>custom-distribution</module>
-    <module>deflate-decorator</module>
-    <module>embedded</module>
-    <module>htpasswd-login</module>
-    <module>json-policy</module>
-    <module>minimal-distribution</module>
-    <module>presence</module>
-    <module>redis-transport</module>
-    <module>solo-consensus</module>
-    <module>space-extension</module>
-    <module>sqlfile-archive</module>
-    <module>toy-backend</module>
+    <module>console/reactor.xml</module>
+    <module>count-route/reactor.xml</module>
+    <module>custom-distribution/reactor.xml</module>
+    <module>deflate-decorator/reactor.xml</module>
+    <module>embedded/reactor.xml</module>
+    <module>htpasswd-login/reactor.xml</module>
+    <module>json-policy/reactor.xml</module>
+    <module>minimal-distribution/reactor.xml</module>
+    <module>presence/reactor.xml</module>
+    <module>redis-transport/reactor.xml</module>
+    <module>solo-consensus/reactor.xml</module>
+    <module>space-extension/reactor.xml</module>
+    <module>sqlfile-archive/reactor.xml</module>
+    <module>toy-backend/reactor.xml</module>
   </modules>
 
   <properties>

@@ -1,25 +1,31 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- SPDX-License-Identifier: Apache-2.0 -->
-<project xmlns="http://maven.apache.org/POM/4.0.0"
-         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+<project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- The parent supplies only compiler and test settings. Your own project does not need it. -->
-  <parent>
-    <groupId>io.cairn</groupId>
-    <artifactId>cairn-examples</artifactId>
-    <version>${revision}</version>
-  </parent>
-
-  <artifactId>cairn-example-sqlfile-archive</artifactId>
-
-  <name>Cairn example: an archive plugin</name>
-  <description>An archive plugin that stores a continuous backup in a database, through JDBC.</description>
+  <groupId>com.example</groupId>
+  <artifactId>sqlfile-archive</artifactId>
+  <version>1.0</version>
 
   <properties>
-    <java.module.name>com.example.sqlfile</java.module.name>
+    <cairn.version>0.1.0-SNAPSHOT</cairn.version>
+    <maven.compiler.release>25</maven.compiler.release>
+    <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
+    <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <argLine>--enable-native-access=ALL-UNNAMED</argLine>
   </properties>
+
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>io.cairn</groupId>
+        <artifactId>cairn-bom</artifactId>
+        <version>${cairn.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
 
   <dependencies>
     <dependency>
@@ -29,7 +35,7 @@
     <dependency>
       <groupId>org.xerial</groupId>
       <artifactId>sqlite-jdbc</artifactId>
-      <version>${sqlite.version}</version>
+      <version>3.54.1.0</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>
@@ -38,4 +44,56 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>io.cairn</groupId>
+        <artifactId>cairn-maven-plugin</artifactId>
+        <version>${cairn.version}</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>drop-in</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- This finds an installed JDK 25 if Maven itself runs on another one. -->
+      <plugin>
+        <artifactId>maven-toolchains-plugin</artifactId>
+        <version>3.3.0</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>select-jdk-toolchain</goal>
+            </goals>
+            <configuration>
+              <version>[25,26)</version>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- The default versions of older Maven releases support neither Java 25 nor JUnit 6. -->
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <version>3.16.0</version>
+      </plugin>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <version>3.5.1</version>
+        <configuration>
+          <archive>
+            <manifest>
+              <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
+            </manifest>
+          </archive>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <version>3.6.1</version>
+      </plugin>
+    </plugins>
+  </build>
 </project>

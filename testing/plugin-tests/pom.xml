@@ -48,6 +48,12 @@
     </dependency>
     <dependency>
       <groupId>io.cairn</groupId>
+      <artifactId>cairn-example-htpasswd-login</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
       <artifactId>cairn-example-json-policy</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

@@ -25,5 +25,6 @@
     <module>old-guava</module>
     <module>small</module>
     <module>foreign</module>
+    <module>own</module>
   </modules>
 </project>

@@ -24,6 +24,7 @@ final class VersionCommand implements Command {
     String api = ApiVersion.SERVER.substring(0, ApiVersion.SERVER.lastIndexOf('.'));
     terminal.out().println("etcdutl version: " + ApiVersion.SERVER);
     terminal.out().println("API version: " + api);
+    Release.findDistribution().ifPresent(name -> terminal.out().println("Distribution: " + name));
     String own = VersionCommand.class.getPackage().getImplementationVersion();
     if (own != null) { // Only packaged classes have a version.
       terminal.out().println("Cairn version: " + own);

@@ -40,6 +40,28 @@ final class NewCommandTest {
     assertThat(pom).contains("<version>2.1</version>").doesNotContain("{{", "${project");
   }
 
+  @Test
+  void distributionListsTheModulesAndDefaultsOfTheChosenPlugins() throws IOException {
+    ToolRun run = create("distribution my-2nd --with org.acme:leveldb:2.1,tls,sqlite,grpc-java");
+
+    assertThat(run.exitCode()).as(run.err()).isZero();
+    String type = Files.readString(files("src/main/resources").getFirst()).strip();
+    String code =
+        Files.readString(project().resolve("src/main/java/" + type.replace('.', '/') + ".java"));
+    assertThat(
+            Pattern.compile("\\w+(?=Module\\.class)").matcher(code).results().map(m -> m.group()))
+        .containsExactly(
+            "DropIn",
+            "GrpcJavaTransport",
+            "GrpcPeerNetwork",
+            "RaftConsensus",
+            "SqliteBackend",
+            "Tls");
+    assertThat(code)
+        .contains("List.of(\"leveldb\", \"sqlite\", \"grpc-java\")")
+        .doesNotContain("{{");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "archive, SqlFile",
@@ -85,6 +107,7 @@ final class NewCommandTest {
     "login x --package ../x, --package",
     "login x --package io.cairn.spi.x, --package",
     "backend x --with tls, only to a distribution",
+    "distribution cairn --with lmdb, choose another name",
     "distribution x, needs a storage backend",
     "distribution x --with sqllite, no plugin 'sqllite'",
     "distribution x --with a:<b>:1, GROUP:ARTIFACT:VERSION"

@@ -31,7 +31,7 @@ record Assembler(Function<Optional<Path>, Plugins> plugins, Main.Assembly assemb
     } catch (ServiceConfigurationError | RuntimeException | LinkageError e) {
       throw new PluginException("the plugins of this distribution cannot be created", e);
     }
-    return Plugins.of(plugins);
+    return Plugins.of(plugins).withDefaults(distribution.defaults());
   }
 
   Configuration read(List<String> arguments, Map<String, String> environment) {

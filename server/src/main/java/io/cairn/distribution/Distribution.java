@@ -3,6 +3,7 @@ package io.cairn.distribution;
 
 import io.cairn.distribution.plugins.Plugins;
 import io.cairn.spi.plugin.Plugin;
+import java.util.List;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -21,6 +22,16 @@ public interface Distribution {
   Set<Plugin> plugins();
 
   /**
+   * The plugins that a member uses if {@code --backend}, {@code --consensus} or {@code --transport}
+   * is not given. Each entry is the name of a plugin, or the artifact id of its jar. The first that
+   * fits an option counts. If none fits, the default is the only candidate, or the {@linkplain
+   * Plugin#isPreferred preferred} one.
+   */
+  default List<String> defaults() {
+    return List.of();
+  }
+
+  /**
    * Returns the first distribution on the class path. If there is none, returns a distribution made
    * of all the plugins found on the class path.
    */
@@ -33,6 +44,17 @@ public interface Distribution {
 
   /** Returns a distribution that has this distribution's plugins plus {@code more}. */
   default Distribution with(Plugin... more) {
-    return () -> Stream.concat(plugins().stream(), Stream.of(more)).collect(Collectors.toSet());
+    Distribution base = this;
+    return new Distribution() {
+      @Override
+      public Set<Plugin> plugins() {
+        return Stream.concat(base.plugins().stream(), Stream.of(more)).collect(Collectors.toSet());
+      }
+
+      @Override
+      public List<String> defaults() {
+        return base.defaults();
+      }
+    };
   }
 }

@@ -69,7 +69,7 @@ public final class NewCommand implements Command {
                 .description(
                     "The plugins of a distribution: GROUP:ARTIFACT:VERSION, or one of "
                         + String.join(", ", StandardPlugin.names())
-                        + ".")
+                        + ". The first backend, consensus engine and transport are the defaults.")
                 .build())
         .addOption(
             SharedOptions.text(
@@ -113,7 +113,7 @@ public final class NewCommand implements Command {
       write(
           directory,
           plugin.isEmpty()
-              ? DistributionProject.files(group, name, plugins)
+              ? new DistributionProject(name, javaPackage, plugins).files(group)
               : new PluginProject(plugin.get(), name, javaPackage).files(group));
     } catch (FileAlreadyExistsException e) {
       throw new ToolException(

@@ -65,7 +65,10 @@ record PluginProject(Kind kind, String name, String javaPackage) {
             .results()
             .findFirst()
             .orElseThrow();
-    files.put("pom.xml", Templates.pom(group, name, PROPERTIES, dependencies.group(), "drop-in"));
+    files.put(
+        "pom.xml",
+        Templates.pom(
+            group, name, new Templates.Sections(PROPERTIES, dependencies.group(), "", "drop-in")));
     return files;
   }
 
@@ -107,8 +110,6 @@ record PluginProject(Kind kind, String name, String javaPackage) {
   }
 
   private String classPrefix() {
-    return Pattern.compile("(?:^|-)(.)")
-        .matcher(name)
-        .replaceAll(letter -> letter.group(1).toUpperCase(Locale.ROOT));
+    return Templates.classPrefix(name);
   }
 }

@@ -12,25 +12,30 @@ import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.jar.JarEntry;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The resources from which {@link NewCommand} writes projects. */
 final class Templates {
   private static final String ROOT = "io/cairn/cli/templates/";
 
+  /** The parts of a POM that depend on the kind of project. All but the goal are lines of XML. */
+  record Sections(String properties, String dependencies, String compiler, String goal) {}
+
   private Templates() {}
 
-  /** Returns a project's POM. The properties and dependencies are lines of XML. */
-  static String pom(String group, String name, String properties, String dependencies, String goal)
-      throws IOException {
+  /** Returns a project's POM. */
+  static String pom(String group, String name, Sections sections) throws IOException {
     return read("project.xml")
         .replace("{{group}}", group)
         .replace("{{name}}", name)
         .replace("{{version}}", "${cairn.version}")
-        .replace("{{properties}}\n", properties)
-        .replace("{{dependencies}}\n", dependencies)
-        .replace("{{goal}}", goal);
+        .replace("{{properties}}\n", sections.properties)
+        .replace("{{dependencies}}\n", sections.dependencies)
+        .replace("{{compiler}}\n", sections.compiler)
+        .replace("{{goal}}", sections.goal);
   }
 
   static String read(String name) throws IOException {
@@ -63,5 +68,12 @@ final class Templates {
       throw new FileNotFoundException("this build of cairnutl lacks the template '" + name + "'");
     }
     return url;
+  }
+
+  /** Turns the name of a project into the start of a class name. */
+  static String classPrefix(String name) {
+    return Pattern.compile("(?:^|-)(.)")
+        .matcher(name)
+        .replaceAll(letter -> letter.group(1).toUpperCase(Locale.ROOT));
   }
 }

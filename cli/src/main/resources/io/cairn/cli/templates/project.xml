@@ -63,6 +63,7 @@
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>${compiler-plugin.version}</version>
+{{compiler}}
       </plugin>
       <plugin>
         <artifactId>maven-install-plugin</artifactId>

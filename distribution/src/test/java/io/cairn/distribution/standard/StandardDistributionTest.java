@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.BoolValue;
 import com.google.protobuf.util.JsonFormat;
+import dagger.Component;
 import io.cairn.distribution.Distribution;
 import io.cairn.distribution.plugins.Plugins;
 import io.cairn.operations.StandardPlugin;
 import io.cairn.spi.plugin.Plugin;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class StandardDistributionTest {
@@ -43,6 +45,16 @@ final class StandardDistributionTest {
                   .map(StandardPlugin::name)
                   .contains(plugin.descriptor().name()));
     }
+  }
+
+  /** New distributions take their modules from the catalogue. */
+  @Test
+  void catalogueKnowsEveryModule() {
+    Class<?>[] listed = StandardDistribution.Parts.class.getAnnotation(Component.class).modules();
+
+    assertThat(StandardPlugin.ALL)
+        .map(StandardPlugin::module)
+        .containsExactlyInAnyOrderElementsOf(Stream.of(listed).map(Class::getName).toList());
   }
 
   @Test

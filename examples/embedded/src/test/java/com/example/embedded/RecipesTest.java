@@ -10,8 +10,6 @@ import io.cairn.client.Watch;
 import io.cairn.distribution.EmbeddedServer;
 import io.cairn.distribution.StartException;
 import io.etcd.jetcd.Client;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -27,8 +25,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs each recipe together with its jetcd counterpart, on one store. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -110,21 +106,5 @@ final class RecipesTest {
 
     assertThat(results)
         .containsExactlyInAnyOrderElementsOf(LongStream.rangeClosed(1, 104).boxed().toList());
-  }
-
-  /** Released versions of this example read the page too, so its path must not change. */
-  @ParameterizedTest
-  @ValueSource(strings = {"Leader", "Settings", "Counter"})
-  void manualPrintsTheTestedCode(String name) throws IOException {
-    assertThat(Files.readString(Path.of("../../docs/use/from-jetcd.md")))
-        .contains(classOf("main", name), classOf("test", "Jetcd" + name));
-  }
-
-  /** Returns the class without imports and without the private constructor of a utility class. */
-  private static String classOf(String sources, String name) throws IOException {
-    String file =
-        Files.readString(Path.of("src", sources, "java/com/example/embedded", name + ".java"));
-    return file.substring(file.indexOf("final class"))
-        .replace("  private " + name + "() {}\n\n", "");
   }
 }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -32,6 +33,14 @@ final class Assembly {
   private static final List<String> CONTENTS =
       List.of("LICENSE", "NOTICE", "bin", "install.sh", "lib", RUNTIME, "share");
 
+  /** The kinds of plugins that every member needs, each with an example. */
+  private static final Map<String, String> REQUIRED =
+      Map.of(
+          "consensus", "RaftConsensusModule of io.cairn:cairn-consensus-raft",
+          "network", "GrpcPeerNetworkModule of io.cairn:cairn-network-grpc",
+          "storage", "LmdbBackendModule of io.cairn:cairn-backend-lmdb",
+          "transport", "GrpcTransportModule of io.cairn:cairn-api-grpc");
+
   private final Recipe recipe;
   private final Path target;
   private final Path home;
@@ -50,7 +59,7 @@ final class Assembly {
   /**
    * Builds the parts that are out of date.
    *
-   * @return the warnings about system libraries, and those of the training run
+   * @return the warnings about system libraries and unlisted plugins, and those of the training run
    */
   List<String> run() throws IOException, InterruptedException {
     RuntimeImage runtime = RuntimeImage.of(recipe);
@@ -63,7 +72,7 @@ final class Assembly {
       Files.deleteIfExists(stamp);
       writeFiles();
       linkToJdk();
-      checkPlugins();
+      warnings.addAll(checkPlugins());
     } else {
       Files.deleteIfExists(stamp);
       writeFiles();
@@ -72,7 +81,7 @@ final class Assembly {
       SystemLibraries needed = SystemLibraries.of(home);
       needed.write(home.resolve("share/REQUIREMENTS.txt"));
       needed.findWarning().ifPresentOrElse(warnings::add, () -> progress.accept(needed.describe()));
-      checkPlugins();
+      warnings.addAll(checkPlugins());
       // Only the packaged runtime can record its cache.
       if (recipe.format() != Format.NONE && recipe.foreignJdk().isEmpty()) {
         progress.accept("Recording the start-up cache");
@@ -157,21 +166,37 @@ final class Assembly {
     }
   }
 
-  /** Loads the plugins as a member does, because a build without a training run starts none. */
-  private void checkPlugins() throws IOException, InterruptedException {
+  /**
+   * Loads the plugins as a member does, because a build without a training run starts none.
+   *
+   * @return a warning for each dependency whose plugins the distribution does not list
+   */
+  private List<String> checkPlugins() throws IOException, InterruptedException {
     ProcessBuilder tool = Programs.launcher(home, "cairnutl", List.of("plugins"));
     if (recipe.foreignJdk().isPresent()) {
       tool.environment().put("CAIRN_JAVA_HOME", recipe.jdk().toString());
     }
     List<String> listing = programs.run("loading the plugins", tool);
-    for (String kind : List.of("storage", "consensus", "transport", "network")) {
-      if (listing.stream().noneMatch(line -> line.startsWith(kind + " "))) {
+    for (Map.Entry<String, String> part : new TreeMap<>(REQUIRED).entrySet()) {
+      if (listing.stream().noneMatch(line -> line.startsWith(part.getKey() + " "))) {
         throw new IOException(
-            ("no member could start, because there is no %s plugin; add one to the dependencies."
-                    + " A jar is a plugin only if it lists one in META-INF/services")
-                .formatted(kind));
+            ("no member could start, because there is no %s plugin. Add one to the dependencies and"
+                    + " to the modules of the distribution's @Component, for example %s")
+                .formatted(part.getKey(), part.getValue()));
       }
     }
+    List<String> warnings = new ArrayList<>();
+    for (Library library : recipe.libraries()) {
+      if (recipe.project().requires().contains(library.key())
+          && !library.artifact().equals("cairn-server")
+          && library.listsPlugins()
+          && listing.stream().noneMatch(line -> line.endsWith(" " + library.fileName()))) {
+        warnings.add(
+            "%s is a dependency, but the server has none of its plugins; add its module to the distribution's @Component"
+                .formatted(library.key()));
+      }
+    }
+    return warnings;
   }
 
   private void writeChecksums() throws IOException {

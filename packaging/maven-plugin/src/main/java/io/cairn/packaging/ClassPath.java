@@ -33,8 +33,8 @@ import java.util.zip.ZipOutputStream;
  */
 final class ClassPath {
   /**
-   * The jar that the launch scripts pass to the JVM. It holds only a manifest that lists the other
-   * jars in order.
+   * The jar that the launch scripts pass to the JVM. Its manifest lists the other jars in order. In
+   * a custom distribution, it also holds that distribution's name.
    */
   static final String INDEX = "cairn.jar";
 
@@ -49,6 +49,8 @@ final class ClassPath {
           "org.lmdbjava:native",
           "org.rocksdb:rocksdbjni",
           "org.xerial:sqlite-jdbc");
+
+  private static final String IDENTITY = "io/cairn/environment/distribution.txt";
 
   private static final Pattern NATIVE = Pattern.compile(".*\\.(so|a|jnilib|dylib|dll)");
 
@@ -74,6 +76,9 @@ final class ClassPath {
     writeIndex(
         libraries.stream().map(ClassPath::url).toList(),
         Map.of("Main-Class", "io.cairn.distribution.Main"),
+        recipe.isCustom()
+            ? Map.of(IDENTITY, recipe.name() + " " + recipe.project().version())
+            : Map.of(),
         lib.resolve(INDEX));
   }
 
@@ -99,7 +104,7 @@ final class ClassPath {
           urls.add(url(library));
         }
       }
-      writeIndex(urls, Map.of(), tools.resolve(tool.getKey() + ".jar"));
+      writeIndex(urls, Map.of(), Map.of(), tools.resolve(tool.getKey() + ".jar"));
     }
   }
 
@@ -130,7 +135,8 @@ final class ClassPath {
     return URLEncoder.encode(library.fileName(), StandardCharsets.UTF_8).replace("+", "%20");
   }
 
-  private static void writeIndex(List<String> urls, Map<String, String> more, Path file)
+  private static void writeIndex(
+      List<String> urls, Map<String, String> more, Map<String, String> resources, Path file)
       throws IOException {
     Manifest manifest = new Manifest();
     Attributes attributes = manifest.getMainAttributes();
@@ -138,7 +144,12 @@ final class ClassPath {
     more.forEach(attributes::putValue);
     attributes.put(Attributes.Name.CLASS_PATH, String.join(" ", urls));
     attributes.putValue("Enable-Native-Access", "ALL-UNNAMED");
-    new JarOutputStream(Files.newOutputStream(file), manifest).close();
+    try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(file), manifest)) {
+      for (Map.Entry<String, String> resource : resources.entrySet()) {
+        out.putNextEntry(new ZipEntry(resource.getKey()));
+        out.write(resource.getValue().getBytes(StandardCharsets.UTF_8));
+      }
+    }
   }
 
   private static boolean hasNativeCode(Path jar) throws IOException {

@@ -15,9 +15,13 @@ import org.apache.maven.model.Dependency;
  * Divides a project's jars among the server, the isolated plugins and the tools.
  *
  * @param server the server's class path, without the project's own jar
+ * @param warnings the libraries that a dependency gets in another major version than it asks for
  */
 record Layout(
-    List<Library> server, Map<String, List<Library>> plugins, Map<String, List<Library>> tools) {
+    List<Library> server,
+    Map<String, List<Library>> plugins,
+    Map<String, List<Library>> tools,
+    List<String> warnings) {
   /** Maps the artifact of each tool to its command in {@code cairnutl}. */
   private static final Map<String, String> TOOLS =
       Map.of("cairn-benchmarks", "benchmark", "cairn-conformance-tests", "kit");
@@ -39,16 +43,25 @@ record Layout(
     List<Dependency> isolated = new ArrayList<>();
     List<Dependency> others = new ArrayList<>();
     for (Dependency each : dependencies.declared("compile", "runtime")) {
-      (isCairns(each) ? own : isolatesPlugins && isPlugin(each, classPath) ? isolated : others)
+      (isCairns(each)
+              ? own
+              : isolatesPlugins && isIsolable(each, classPath, dependencies.own())
+                  ? isolated
+                  : others)
           .add(each);
     }
     List<Library> server =
         isolated.isEmpty() ? classPath : dependencies.resolve(concat(own, others), each -> true);
     List<String> declared = others.stream().map(Layout::key).toList();
     List<Library> foreign = new ArrayList<>(List.of(dependencies.own()));
+    List<String> warnings = new ArrayList<>();
     if (!others.isEmpty()) {
       List<Library> needed = dependencies.resolve(own, each -> true);
       requireVersions(needed, server, declared);
+      for (Dependency other : others) {
+        warnings.addAll(
+            findOtherMajors(dependencies.resolve(List.of(other), Layout::isCairns), server));
+      }
       server.stream()
           .filter(each -> !needed.contains(each) || declared.contains(each.key()))
           .forEach(foreign::add);
@@ -70,7 +83,7 @@ record Layout(
             TOOLS.get(tool.getArtifactId()), dependencies.resolve(List.of(tool), each -> true));
       }
     }
-    return new Layout(withoutUnused(server, foreign), plugins, tools);
+    return new Layout(withoutUnused(server, foreign), plugins, tools, warnings);
   }
 
   /**
@@ -128,11 +141,37 @@ record Layout(
     }
   }
 
-  private static boolean isPlugin(Dependency dependency, List<Library> classPath)
+  /**
+   * Describes the libraries that the class path has in another major version than a dependency asks
+   * for. The BOM replaces them without a conflict.
+   *
+   * @param wanted the class path of the dependency alone, which begins with its own jar
+   */
+  static List<String> findOtherMajors(List<Library> wanted, List<Library> classPath) {
+    List<String> warnings = new ArrayList<>();
+    for (Library asked : wanted) {
+      for (Library found : classPath) {
+        if (found.key().equals(asked.key()) && !major(found).equals(major(asked))) {
+          warnings.add(
+              ("%s asks for %s %s, but gets %s. If it is a plugin and fails, let"
+                      + " cairn.isolatePlugins give it its own libraries")
+                  .formatted(wanted.get(0).key(), asked.key(), asked.version(), found.version()));
+        }
+      }
+    }
+    return warnings;
+  }
+
+  private static String major(Library library) {
+    return library.version().split("\\.", 2)[0];
+  }
+
+  /** A plugin that the project names, as in its Dagger component, must be on the class path. */
+  private static boolean isIsolable(Dependency dependency, List<Library> classPath, Library project)
       throws IOException {
     for (Library library : classPath) {
       if (library.key().equals(key(dependency)) && library.listsPlugins()) {
-        return true;
+        return !project.refersTo(library);
       }
     }
     return false;

@@ -43,6 +43,19 @@ record Library(
     }
   }
 
+  /** Whether a class of this jar refers to a class of {@code other}. */
+  boolean refersTo(Library other) throws IOException {
+    try (ZipFile zip = new ZipFile(other.jar.toFile())) {
+      List<String> classes =
+          zip.stream()
+              .map(ZipEntry::getName)
+              .filter(name -> name.contains("/") && name.endsWith(".class"))
+              .map(name -> Pattern.quote(name.substring(0, name.length() - ".class".length())))
+              .toList();
+      return !classes.isEmpty() && hasClassThatNames(Pattern.compile(String.join("|", classes)));
+    }
+  }
+
   boolean hasClassThatNames(Pattern name) throws IOException {
     try (ZipFile zip = new ZipFile(jar.toFile())) {
       for (ZipEntry entry :

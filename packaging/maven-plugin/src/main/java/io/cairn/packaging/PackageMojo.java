@@ -41,7 +41,7 @@ public final class PackageMojo extends AbstractMojo {
   private static final String SERVER = "io.cairn:cairn-server";
   private static final String TRAINING = "io.cairn:cairn-training";
 
-  /** The first part of the archive's file name. */
+  /** The name of the distribution in {@code --version}, and of its archive and Debian package. */
   @Parameter(defaultValue = "${project.artifactId}")
   private String name;
 
@@ -56,7 +56,7 @@ public final class PackageMojo extends AbstractMojo {
 
   /**
    * Whether each direct dependency that lists a plugin, except Cairn's own, gets a class loader and
-   * libraries of its own. The project's classes cannot refer to such a plugin.
+   * libraries of its own. A plugin that the project's classes refer to is never isolated.
    */
   @Parameter(property = "cairn.isolatePlugins", defaultValue = "false")
   private boolean isolatePlugins;
@@ -108,6 +108,7 @@ public final class PackageMojo extends AbstractMojo {
       Dependencies dependencies = new Dependencies(project, session, projects, repositories);
       Layout layout =
           Layout.of(dependencies, dependencies.describe(project.getArtifacts()), isolatePlugins);
+      layout.warnings().forEach(getLog()::warn);
       List<Library> libraries = new ArrayList<>(List.of(dependencies.own(TRAINING)));
       libraries.addAll(layout.server());
       libraries.add(dependencies.describe(pluginArtifact(TRAINING)));

@@ -4,13 +4,14 @@ package io.cairn.packaging;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
 /**
  * All inputs of an {@link Assembly}.
  *
- * @param name the first part of the archive's file name
+ * @param name the name of the distribution, with which its archive's file name begins
  * @param libraries the class path in order, beginning with the project's own jar
  * @param plugins the jars of each isolated plugin, by the name of its directory; its own is first
  * @param tools the class path of each tool, by its command in {@code cairnutl}; its own jar is
@@ -81,5 +82,16 @@ record Recipe(
 
   Library project() {
     return libraries.get(0);
+  }
+
+  /** Whether this is another distribution than Cairn's own. */
+  boolean isCustom() {
+    return !project().key().equals(Dependencies.CAIRN + ":cairn-distribution");
+  }
+
+  /** The name of the Debian package. Only Cairn's own is {@code cairn}. */
+  String packageName() {
+    String legal = name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9.+]+", "-");
+    return !isCustom() || legal.matches("(?!cairn$)[a-z0-9].+") ? legal : "custom-" + legal;
   }
 }

@@ -47,6 +47,7 @@ final class Scripts {
       String text =
           read(name)
               .replace("@version@", recipe.project().version())
+              .replace("@package@", recipe.packageName())
               .replace("@release@", release)
               .replace("@architecture@", recipe.architecture().map(Architecture::label).orElse(""));
       Path file = home.resolve(name);

@@ -330,7 +330,53 @@ final class AssemblyTest {
   void distributionWithoutABackendIsRefused() {
     listing.remove("storage a");
 
-    assertThatThrownBy(() -> assemble(Format.NONE)).hasMessageContaining("no storage plugin");
+    assertThatThrownBy(() -> assemble(Format.NONE))
+        .hasMessageContainingAll("no storage plugin", "LmdbBackendModule");
+  }
+
+  @Test
+  void dependencyWhosePluginIsNotListedGetsAWarning() throws Exception {
+    add("org.example", "codec", "META-INF/services/io.cairn.spi.plugin.Plugin");
+    assemble(Format.NONE);
+    assertThat(warnings).singleElement().asString().contains("org.example:codec", "@Component");
+
+    listing.add("            from     codec-1.jar");
+    assemble(Format.DIRECTORY);
+
+    assertThat(warnings).isEmpty();
+  }
+
+  @Test
+  void projectRefersOnlyToThePluginsThatItNames() throws Exception {
+    // The content of each entry names the entry.
+    Library project = add("org.acme", "server", "user-of/org/acme/Named.class");
+
+    assertThat(project.refersTo(add("org.acme", "named", "org/acme/Named.class"))).isTrue();
+    assertThat(project.refersTo(add("org.acme", "other", "org/acme/Other.class"))).isFalse();
+    assertThat(project.refersTo(add("org.acme", "empty", "README"))).isFalse();
+  }
+
+  @Test
+  void anotherMajorVersionOfALibraryGetsAWarning() throws Exception {
+    Library codec = add("org.example", "codec", "Codec.class");
+    List<Library> wanted = List.of(add("org.acme", "old", "Old.class"), inVersion(codec, "19.0"));
+
+    assertThat(Layout.findOtherMajors(wanted, List.of(inVersion(codec, "19.4")))).isEmpty();
+    assertThat(Layout.findOtherMajors(wanted, List.of(inVersion(codec, "33.1"))))
+        .singleElement()
+        .asString()
+        .contains("org.acme:old", "org.example:codec 19.0", "33.1");
+  }
+
+  @Test
+  void customDistributionCarriesItsName() throws Exception {
+    assemble(Format.NONE);
+
+    assertThat(home("share/debian/build-package")).content().contains("name='store'");
+    try (JarFile index = new JarFile(home("lib/cairn.jar").toFile())) {
+      assertThat(index.getInputStream(index.getEntry("io/cairn/environment/distribution.txt")))
+          .hasContent("store 1");
+    }
   }
 
   @Test

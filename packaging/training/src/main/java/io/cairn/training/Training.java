@@ -37,11 +37,14 @@ public final class Training {
   private final boolean durable;
 
   private Training(List<String> given) {
+    List<String> defaults = Distribution.installed().defaults().reversed();
     Optional<PluginDescriptor> backend =
         plugins.stream()
             .filter(plugin -> plugin.descriptor().kind() == Kind.STORAGE)
             .min(
-                Comparator.comparing((Plugin plugin) -> !plugin.isPreferred())
+                Comparator.comparingInt(
+                        (Plugin plugin) -> -defaults.indexOf(plugin.descriptor().name()))
+                    .thenComparing(plugin -> !plugin.isPreferred())
                     .thenComparing(plugin -> plugin.descriptor().name()))
             .map(Plugin::descriptor);
     backend.ifPresent(chosen -> options.add("--backend=" + chosen.name()));

@@ -57,6 +57,7 @@ public final class Help {
         .append("Git SHA: " + Release.builtFrom() + "\n")
         .append("Go Version: none, this is Java\n")
         .append("Go OS/Arch: linux/" + (arch.equals("aarch64") ? "arm64" : arch) + "\n")
+        .append(Release.findDistribution().map(name -> "Distribution: " + name + "\n").orElse(""))
         .append(
             "Cairn Version: "
                 + Objects.toString(Help.class.getPackage().getImplementationVersion(), "unknown")

@@ -181,8 +181,8 @@ final class OptionTable {
     return StandardPlugin.findOwner(option)
         .filter(owner -> !plugins.has(owner.kind(), owner.name()))
         .map(owner ->
-            "; it needs the plugin '%s' (io.cairn:%s), which this distribution lacks"
-                .formatted(owner.name(), owner.artifact()))
+            "; it needs the plugin '%s' (%s of io.cairn:%s), which this distribution lacks"
+                .formatted(owner.name(), owner.moduleName(), owner.artifact()))
         .orElse("");
   }
 

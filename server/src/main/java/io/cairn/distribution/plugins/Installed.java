@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -114,6 +115,12 @@ public record Installed(
   /** The plugin's own class. {@link #plugin} may be a proxy. */
   Class<?> type() {
     return ContextSwitch.unwrap(plugin).getClass();
+  }
+
+  /** Whether {@code given} is this plugin's name, or the artifact id of its jar. */
+  boolean isCalled(String given) {
+    return name.equals(given)
+        || source.matches("(.*/)?" + Pattern.quote(given) + "-\\d[^/]*\\.jar");
   }
 
   /** Whether this is not one of the plugins that Cairn itself builds in. */

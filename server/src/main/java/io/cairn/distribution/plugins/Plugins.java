@@ -36,8 +36,10 @@ public final class Plugins {
 
   private final List<Installed> all;
   private final List<PluginDirectory> directories;
+  private final List<String> defaults;
 
-  private Plugins(Stream<Installed> plugins, List<PluginDirectory> directories) {
+  private Plugins(
+      Stream<Installed> plugins, List<PluginDirectory> directories, List<String> defaults) {
     List<Installed> given = plugins.toList();
     this.all =
         given.stream()
@@ -45,6 +47,7 @@ public final class Plugins {
             .sorted(Comparator.comparing(Installed::kind).thenComparing(Installed::name))
             .toList();
     this.directories = directories;
+    this.defaults = List.copyOf(defaults);
     for (int i = 1; i < all.size(); i++) {
       Installed first = all.get(i - 1);
       Installed second = all.get(i);
@@ -71,7 +74,7 @@ public final class Plugins {
 
   /** Creates an instance from the plugins that a distribution lists. */
   public static Plugins of(Collection<? extends Plugin> listed) {
-    return new Plugins(listed.stream().map(Installed::builtIn), List.of());
+    return new Plugins(listed.stream().map(Installed::builtIn), List.of(), List.of());
   }
 
   /** Finds the plugins that are declared as services in the class loader's jars. */
@@ -86,7 +89,12 @@ public final class Plugins {
 
   /** Returns these plugins plus {@code plugin}. */
   public Plugins with(Installed plugin) {
-    return new Plugins(Stream.concat(all.stream(), Stream.of(plugin)), directories);
+    return new Plugins(Stream.concat(all.stream(), Stream.of(plugin)), directories, defaults);
+  }
+
+  /** Returns these plugins with the defaults that a distribution names, in its order. */
+  public Plugins withDefaults(List<String> names) {
+    return new Plugins(all.stream(), directories, names);
   }
 
   /**
@@ -106,7 +114,8 @@ public final class Plugins {
     }
     return new Plugins(
         Stream.concat(all.stream(), found.stream().flatMap(each -> each.plugins().stream())),
-        found);
+        found,
+        defaults);
   }
 
   /** Resolves a directory against that of the server's jar. */
@@ -150,12 +159,18 @@ public final class Plugins {
   }
 
   /**
-   * Returns the default plugin: the only candidate, or the preferred one. Drop-ins are considered
-   * only if no plugin is built in.
+   * Returns the default plugin: the one that the distribution names, the only candidate, or the
+   * preferred one. Drop-ins are considered only if no plugin is built in.
    */
   public Optional<Installed> standard(Choice choice) {
     List<Installed> builtIn = candidates(choice).stream().filter(each -> !each.isDropIn()).toList();
     List<Installed> eligible = builtIn.isEmpty() ? candidates(choice) : builtIn;
+    for (String name : defaults) {
+      Optional<Installed> named = eligible.stream().filter(each -> each.isCalled(name)).findFirst();
+      if (named.isPresent()) {
+        return named;
+      }
+    }
     List<Installed> best =
         eligible.size() == 1
             ? eligible

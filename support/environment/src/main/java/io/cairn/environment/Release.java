@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * A line of {@code releases.txt}. Releases have names, because plain builds share one version.
@@ -33,6 +34,15 @@ public record Release(String name, String commit) {
   /** The commit from which a numbered release was built, or {@code unknown} in a plain build. */
   public static String builtFrom() {
     return read("commit.txt").strip();
+  }
+
+  /**
+   * The name and version of the custom distribution that runs, as in {@code small 1.0}. The Maven
+   * plugin writes them into the package. Cairn's own server has none.
+   */
+  public static Optional<String> findDistribution() {
+    String file = "distribution.txt";
+    return Optional.ofNullable(Release.class.getResource(file)).map(_ -> read(file).strip());
   }
 
   private static String read(String file) {

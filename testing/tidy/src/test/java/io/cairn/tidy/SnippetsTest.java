@@ -3,7 +3,6 @@ package io.cairn.tidy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -65,7 +64,7 @@ final class SnippetsTest {
 
   /**
    * Returns the compiler's errors. Classes that a page uses without defining them come from the
-   * examples.
+   * example backend.
    */
   private String complaints(SourceTree tree, List<Path> sources) throws IOException {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
@@ -79,9 +78,7 @@ final class SnippetsTest {
             "-d",
             classes.toString(),
             "-sourcepath",
-            tree.root().resolve("examples/presence/src/main/java")
-                + File.pathSeparator
-                + tree.root().resolve("examples/toy-backend/src/main/java"),
+            tree.root().resolve("examples/toy-backend/src/main/java").toString(),
             "-classpath",
             System.getProperty("java.class.path"));
     try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {

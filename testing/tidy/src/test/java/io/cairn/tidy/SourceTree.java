@@ -42,14 +42,13 @@ final class SourceTree {
 
   /** Returns the directories of the POMs' modules that contain code, excluding the examples. */
   List<Path> modules() {
-    return modulesOf(root)
-        .filter(module -> !module.startsWith(root.resolve("examples")))
-        .distinct()
-        .sorted()
-        .toList();
+    return modulesOf(root).distinct().sorted().toList();
   }
 
-  private static Stream<Path> modulesOf(Path directory) {
+  private Stream<Path> modulesOf(Path directory) {
+    if (directory.equals(root.resolve("examples"))) {
+      return Stream.empty();
+    }
     String pom = read(directory.resolve("pom.xml")).replaceAll("(?s)<!--.*?-->", "");
     return pom.contains("<packaging>pom</packaging>")
         ? MODULE.matcher(pom).results().flatMap(m -> modulesOf(directory.resolve(m.group(1))))

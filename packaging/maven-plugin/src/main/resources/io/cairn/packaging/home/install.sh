@@ -149,7 +149,8 @@ for program in $programs; do
   ln -sf "../lib/cairn/bin/$program" "$prefix/bin/$program" || exit 1
 done
 
-echo "installed $("$target/bin/cairn" --version | sed -n 's/^Cairn Version:/Cairn/p') (@release@) in '$target'"
+versions=$("$target/bin/cairn" --version | sed -n 's/^Distribution: \(.*\)/\1, built on/p; s/^Cairn Version:/Cairn/p' | paste -sd ' ' -)
+echo "installed $versions (@release@) in '$target'"
 case :$PATH: in
   *":$prefix/bin:"*) ;;
   *) echo "add '$prefix/bin' to PATH, or start '$prefix/bin/cairn'" ;;

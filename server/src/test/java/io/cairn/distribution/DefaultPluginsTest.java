@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.backendlmdb.LmdbBackend;
+import io.cairn.backendmemory.MemoryBackend;
+import io.cairn.backendrocksdb.RocksDbBackend;
+import io.cairn.distribution.plugins.Choice;
+import io.cairn.spi.plugin.Plugin;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class DefaultPluginsTest {
+  private record Listing(List<String> defaults) implements Distribution {
+    @Override
+    public Set<Plugin> plugins() {
+      return Set.of(new LmdbBackend(), new RocksDbBackend());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"lmdb rocksdb, lmdb", "raft absent memory lmdb, memory", "absent, rocksdb"})
+  void firstNamedCandidateIsTheDefault(String named, String expected) {
+    Distribution distribution = new Listing(List.of(named.split(" "))).with(new MemoryBackend());
+
+    assertThat(Assembler.listed(distribution).choose(Choice.BACKEND, "").name())
+        .isEqualTo(expected);
+  }
+}
