@@ -287,7 +287,7 @@ final class Session {
       throw CairnException.interrupted(action.get(), isWrite);
     } finally {
       unregister(pending);
-      if (sent != null && isRemote()) {
+      if (sent != null && (isWrite || isRemote())) {
         sent.cancel(false); // A request that still waits for a member must not be sent later.
       }
     }

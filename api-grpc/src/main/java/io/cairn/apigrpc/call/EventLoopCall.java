@@ -25,6 +25,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +56,7 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   public final LoopQueue loop = LoopQueue.current();
   public final Caller caller;
   private final MemoryAccount memory;
+  private final @Nullable BooleanSupplier abandoned;
 
   /** Whether etcd's Go client calls one of the store's own services. It declares its version. */
   protected final boolean isFromGoClient;
@@ -98,6 +100,7 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
     this.memory =
         Objects.requireNonNullElse(
             call.getAttributes().get(RequestMetadata.MEMORY), MemoryAccount.UNLIMITED);
+    this.abandoned = call.getAttributes().get(RequestMetadata.ABANDONED);
     this.caller =
         RequestMetadata.caller(headers, call.getAttributes().get(RequestMetadata.IDENTITY), this);
     this.metrics =
@@ -466,6 +469,11 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   @Override
   public final boolean ended() {
     return endActions.get() == ENDED;
+  }
+
+  @Override
+  public final boolean isAbandoned() {
+    return ended() || (abandoned != null && abandoned.getAsBoolean());
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,10 @@ public final class RequestMetadata {
 
   /** The formatted address of a connection, which saves formatting it for each call. */
   public static final Attributes.Key<String> ADDRESS = Attributes.Key.create("address");
+
+  /** Tells whether the client of an HTTP request has {@linkplain Caller.Call#isAbandoned left}. */
+  public static final Attributes.Key<BooleanSupplier> ABANDONED =
+      Attributes.Key.create("abandoned");
 
   private static final String BEARER = "Bearer ";
 

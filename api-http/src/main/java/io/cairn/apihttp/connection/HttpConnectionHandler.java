@@ -57,7 +57,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Pipelined requests that arrive during a response are queued here, and reading from the socket
  * pauses. A client may close its sending side after its last request, as {@code printf ... | nc}
- * does, and still gets the responses.
+ * does, and still gets the responses. That looks the same as a client that has given up, so its
+ * unsent writes fail, as in etcd.
  */
 @OnLane("event loop of the connection")
 public final class HttpConnectionHandler extends ChannelDuplexHandler {
@@ -263,6 +264,8 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
     } else if (!inFlight.request.response().isComplete()
         && (state == State.RECEIVING || inFlight.request.awaitsOthers())) {
       output.cutOff();
+    } else {
+      inFlight.request.response().abandon();
     }
   }
 

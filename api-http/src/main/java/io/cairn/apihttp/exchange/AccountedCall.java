@@ -7,11 +7,13 @@ import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Caller;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 
 /** A call to the store outside etcd's API, whose memory is limited like that of a gRPC call. */
 @ThreadSafe
 record AccountedCall(
     CompletableFuture<?> end,
+    BooleanSupplier abandoned,
     AnswerRoom room,
     MemoryAccount memory,
     String remoteAddress,
@@ -20,6 +22,11 @@ record AccountedCall(
   @Override
   public boolean ended() {
     return end.isDone();
+  }
+
+  @Override
+  public boolean isAbandoned() {
+    return ended() || abandoned.getAsBoolean();
   }
 
   @Override

@@ -40,6 +40,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +74,9 @@ public final class HttpResponder implements ResponseClient {
   private State state = State.PENDING;
   private boolean isWebSocket;
   private @Nullable TlsIdentity certificate;
+
+  /** Set by the event loop, and read by the lanes on which a write waits. */
+  private final AtomicBoolean abandoned = new AtomicBoolean();
 
   /**
    * Creates the responder for {@code request}.
@@ -108,7 +112,13 @@ public final class HttpResponder implements ResponseClient {
     return Attributes.newBuilder()
         .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, channel.remoteAddress())
         .set(RequestMetadata.MEMORY, ConnectionMemory.of(channel))
+        .set(RequestMetadata.ABANDONED, abandoned::get)
         .build();
+  }
+
+  /** Stops the writes of this request that have not been sent. It still gets its response. */
+  public void abandon() {
+    abandoned.set(true);
   }
 
   /**
@@ -140,6 +150,7 @@ public final class HttpResponder implements ResponseClient {
     var call =
         new AccountedCall(
             end,
+            abandoned::get,
             room,
             ConnectionMemory.of(channel),
             RequestMetadata.remoteAddress(attributes()),

@@ -292,6 +292,7 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
     respond(() -> {
       closed = true;
       cancelled = true;
+      response.abandon();
       releaseBody();
       lastOutput.run();
     });

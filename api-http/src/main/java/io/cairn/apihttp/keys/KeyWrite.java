@@ -97,7 +97,7 @@ final class KeyWrite implements Exchange {
   private static boolean isRefusal(Throwable failure) {
     return failure instanceof ApiError.Failure refusal
         && switch (refusal.error().code()) {
-          case PERMISSION_DENIED, UNAUTHENTICATED, INVALID_ARGUMENT -> true;
+          case CANCELLED, PERMISSION_DENIED, UNAUTHENTICATED, INVALID_ARGUMENT -> true;
           default -> false;
         };
   }
@@ -109,11 +109,10 @@ final class KeyWrite implements Exchange {
 
   /** Revokes a lease that has no key. If that fails, the lease expires by itself. */
   private void revoke(long lease) {
-    var _ =
-        calls.call(
-            "etcdserverpb.Lease/LeaseRevoke",
-            LeaseRevokeRequest.newBuilder().setID(lease).build(),
-            LeaseRevokeResponse.getDefaultInstance());
+    calls.cleanUp(
+        "etcdserverpb.Lease/LeaseRevoke",
+        LeaseRevokeRequest.newBuilder().setID(lease).build(),
+        LeaseRevokeResponse.getDefaultInstance());
   }
 
   private void respond(TxnResponse done) {

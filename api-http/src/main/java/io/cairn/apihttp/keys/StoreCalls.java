@@ -4,6 +4,7 @@ package io.cairn.apihttp.keys;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.cairn.apigrpc.GatewayServices;
+import io.cairn.apigrpc.call.RequestMetadata;
 import io.cairn.apigrpc.call.ResponseClient;
 import io.cairn.apigrpc.wire.Reply;
 import io.cairn.apihttp.exchange.ApiError;
@@ -83,6 +84,17 @@ final class StoreCalls implements Exchange {
    * @return the response, or an {@link ApiError.Failure}; completed on the event loop
    */
   <T extends Message> CompletableFuture<T> call(String method, Message request, T response) {
+    return call(method, request, response, attributes);
+  }
+
+  /** Makes a call that cleans up after this request, even if the client has abandoned it. */
+  void cleanUp(String method, Message request, Message response) {
+    Attributes detached = attributes.toBuilder().discard(RequestMetadata.ABANDONED).build();
+    var _ = call(method, request, response, detached);
+  }
+
+  private <T extends Message> CompletableFuture<T> call(
+      String method, Message request, T response, Attributes connection) {
     ServerMethodDefinition<Bytes, Reply> definition = services.methodWithWholeResponse(method);
     if (definition == null) {
       throw new IllegalArgumentException("no method '" + method + "'");
@@ -93,7 +105,7 @@ final class StoreCalls implements Exchange {
     if (!completed && !requestCharge.tryAdd(2L * request.getSerializedSize())) {
       return CompletableFuture.failedFuture(new ApiError.Failure(ApiError.NO_MEMORY));
     }
-    Call<T> call = new Call<>(definition, response);
+    Call<T> call = new Call<>(definition, response, connection);
     running.add(call);
     call.start(Bytes.of(request.toByteArray()), metadata);
     return call.result;
@@ -150,13 +162,16 @@ final class StoreCalls implements Exchange {
       implements ResponseClient {
     private final ServerMethodDefinition<Bytes, Reply> definition;
     private final T prototype;
+    private final Attributes connection;
     private final CompletableFuture<T> result = new CompletableFuture<>();
     private Listener<Bytes> listener = new Listener<>() {};
     private T reply;
     private @Nullable ApiError tooLarge;
     private boolean cancelled;
 
-    private Call(ServerMethodDefinition<Bytes, Reply> definition, T prototype) {
+    private Call(
+        ServerMethodDefinition<Bytes, Reply> definition, T prototype, Attributes connection) {
+      this.connection = connection;
       this.definition = definition;
       this.prototype = prototype;
       this.reply = prototype;
@@ -236,7 +251,7 @@ final class StoreCalls implements Exchange {
 
     @Override
     public Attributes getAttributes() {
-      return attributes;
+      return connection;
     }
 
     @Override

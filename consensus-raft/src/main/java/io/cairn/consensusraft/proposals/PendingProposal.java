@@ -13,9 +13,7 @@ import io.cairn.spi.consensus.Proposal;
 public record PendingProposal(Object origin, long deadline) {
   /** Returns the proposal's size in bytes, as used for the size limits. */
   public int weight() {
-    return origin instanceof RaftRequests.Change change
-        ? change.proposal().payload().length()
-        : ((Proposal) origin).payload().length();
+    return proposal().payload().length();
   }
 
   /** Whether the proposal's deadline has passed. */
@@ -24,10 +22,14 @@ public record PendingProposal(Object origin, long deadline) {
   }
 
   boolean isRecalled() {
-    return origin instanceof Proposal command && command.isRecalled();
+    return proposal().isRecalled();
   }
 
   boolean isHeld() {
     return origin instanceof Proposal command && command.isHeld();
+  }
+
+  private Proposal proposal() {
+    return origin instanceof RaftRequests.Change change ? change.proposal() : (Proposal) origin;
   }
 }

@@ -291,7 +291,7 @@ public final class ClusterFacade implements ClusterService {
     var _ =
         context
             .proposer()
-            .proposeChange(change.encode(), Membership.class)
+            .proposeChange(change.encode(), Membership.class, caller)
             .whenComplete((membership, failure) -> {
               if (failure == null) {
                 result.complete(membership);
@@ -299,8 +299,7 @@ public final class ClusterFacade implements ClusterService {
               }
               StoreException refusal = StoreFutures.unwrapped(failure);
               if (refusal.reason() instanceof Reason.ProposalDropped
-                  && context.time().nanos() - untilNanos < 0
-                  && !caller.call().ended()) {
+                  && context.time().nanos() - untilNanos < 0) {
                 context
                     .scheduler()
                     .after(

@@ -370,8 +370,8 @@ public final class MaintenanceFacade implements MaintenanceService {
         () ->
             switch (action) {
               case VALIDATE -> validated(version, this::downgraded);
-              case ENABLE -> validated(version, target -> prepare(target.text() + ".0"));
-              case CANCEL -> prepare("");
+              case ENABLE -> validated(version, target -> prepare(caller, target.text() + ".0"));
+              case CANCEL -> prepare(caller, "");
               case UNKNOWN -> StoreFutures.refused(new Reason.UnknownAction());
             });
   }
@@ -393,9 +393,10 @@ public final class MaintenanceFacade implements MaintenanceService {
         });
   }
 
-  private CompletableFuture<Downgrade> prepare(String target) {
+  private CompletableFuture<Downgrade> prepare(Caller caller, String target) {
     return StoreFutures.then(
-        context.proposer().propose(new Command.DowngradeInfo(target)), done -> downgraded(target));
+        context.proposer().propose(new Command.DowngradeInfo(target), Identity.ANONYMOUS, caller),
+        done -> downgraded(target));
   }
 
   private CompletableFuture<Downgrade> downgraded(Object done) {

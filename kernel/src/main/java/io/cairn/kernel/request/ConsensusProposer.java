@@ -11,6 +11,8 @@ import io.cairn.kernel.state.StatePublisher;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.Consensus;
+import io.cairn.spi.consensus.DropReason;
+import io.cairn.spi.consensus.Proposal;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.store.AnswerRoom;
@@ -19,6 +21,7 @@ import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Proposes commands to a consensus engine. */
@@ -124,7 +127,17 @@ public final class ConsensusProposer implements Proposer {
             timeoutClassifier,
             metrics);
     observer.proposing(requestId, pending);
-    consensus.propose(pending);
+    return send(pending, consensus::propose);
+  }
+
+  /** The only way to consensus. An engine asks a proposal again only after it has waited there. */
+  private static <R> CompletableFuture<R> send(
+      PendingResult<R> pending, Consumer<Proposal> engine) {
+    if (pending.isRecalled()) {
+      pending.dropped(DropReason.NO_LEADER);
+    } else {
+      engine.accept(pending);
+    }
     return pending;
   }
 
@@ -139,8 +152,14 @@ public final class ConsensusProposer implements Proposer {
 
   @Override
   public <R> CompletableFuture<R> proposeChange(ConfigurationChange change, Class<R> resultType) {
-    PendingResult<R> pending = new PendingResult<>(Bytes.EMPTY, timeoutClassifier);
-    consensus.proposeChange(change, pending);
-    return pending;
+    return proposeChange(change, resultType, Caller.LOCAL);
+  }
+
+  @Override
+  public <R> CompletableFuture<R> proposeChange(
+      ConfigurationChange change, Class<R> resultType, Caller caller) {
+    return send(
+        new PendingResult<>(Bytes.EMPTY, caller.call(), timeoutClassifier),
+        proposal -> consensus.proposeChange(change, proposal));
   }
 }

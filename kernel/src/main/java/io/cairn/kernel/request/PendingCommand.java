@@ -19,14 +19,10 @@ public final class PendingCommand<R> extends PendingResult<R> {
   private final Command<R> command;
   private final Identity identity;
   private final AnswerRoom room;
-  private final Caller.Call call;
   private final boolean requiresLeader;
   private final MemberStatus memberStatus;
   private final RequestMetrics metrics;
   private final long begunNanos;
-
-  /** Whether this write cleans up after a call that has ended, so that no client waits for it. */
-  private final boolean followsCall;
 
   PendingCommand(
       Command<R> command,
@@ -37,13 +33,11 @@ public final class PendingCommand<R> extends PendingResult<R> {
       Bytes payload,
       @Nullable TimeoutClassifier timeoutClassifier,
       RequestMetrics metrics) {
-    super(payload, timeoutClassifier);
+    super(payload, caller.call(), timeoutClassifier);
     this.command = command;
     this.identity = identity;
     this.room = room;
-    this.call = caller.call();
     this.requiresLeader = caller.requireLeader();
-    this.followsCall = call.ended();
     this.memberStatus = memberStatus;
     this.metrics = metrics;
     this.begunNanos = metrics.begun();
@@ -52,12 +46,6 @@ public final class PendingCommand<R> extends PendingResult<R> {
   @Override
   public boolean isFromBusyClient() {
     return call.memory().isHeavy();
-  }
-
-  @Override
-  public boolean isRecalled() {
-    // A caller that has got an error, or has left, may since have written a newer value.
-    return isDone() || (call.ended() && !followsCall) || (isHeld() && call.triesOtherMembers());
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.cairn.spi.consensus.DropReason;
 import io.cairn.spi.consensus.Proposal;
 import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import java.util.concurrent.CompletableFuture;
@@ -19,20 +20,22 @@ import org.jspecify.annotations.Nullable;
  */
 public class PendingResult<R> extends CompletableFuture<R> implements Proposal {
   private final Bytes payload;
+  final Caller.Call call;
   private final @Nullable TimeoutClassifier timeoutClassifier;
   // Owned by the apply lane until deliver().
   private @Nullable Object outcome;
 
   /** Creates a proposal whose log entry contains {@code payload}. */
   public PendingResult(Bytes payload) {
-    this(payload, null);
+    this(payload, Caller.Call.ENDLESS, null);
   }
 
   /**
    * Creates a proposal whose log entry contains {@code payload}. If the proposal times out, {@code
    * timeoutClassifier} determines the probable cause.
    */
-  PendingResult(Bytes payload, @Nullable TimeoutClassifier timeoutClassifier) {
+  PendingResult(Bytes payload, Caller.Call call, @Nullable TimeoutClassifier timeoutClassifier) {
+    this.call = call;
     this.payload = payload;
     this.timeoutClassifier = timeoutClassifier;
   }
@@ -40,6 +43,16 @@ public class PendingResult<R> extends CompletableFuture<R> implements Proposal {
   @Override
   public final Bytes payload() {
     return payload;
+  }
+
+  /**
+   * Decides whether this write may still be sent. It is asked before the write is proposed, and
+   * whenever the write has waited. A caller that has got an error, has cancelled this future or has
+   * left may since have written a newer value.
+   */
+  @Override
+  public final boolean isRecalled() {
+    return isDone() || call.isAbandoned() || (isHeld() && call.triesOtherMembers());
   }
 
   /**
@@ -96,7 +109,7 @@ public class PendingResult<R> extends CompletableFuture<R> implements Proposal {
       // The proposal certainly had no effect. It is still reported as a timeout, because etcd has
       // no better error code for a lost leader.
       case REPLACED -> new Reason.TimedOut(Reason.TimedOut.Cause.LEADER_FAILURE);
-      case NO_LEADER -> reasonWithoutLeader();
+      case NO_LEADER -> call.isAbandoned() ? new Reason.RequestCanceled() : reasonWithoutLeader();
       case STOPPED -> new Reason.Stopped();
       case TIMED_OUT ->
           new Reason.TimedOut(

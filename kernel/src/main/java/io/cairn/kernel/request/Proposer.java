@@ -62,4 +62,10 @@ public interface Proposer {
 
   /** Proposes a membership change; the result comes from the member registry. */
   <R> CompletableFuture<R> proposeChange(ConfigurationChange change, Class<R> resultType);
+
+  /** Proposes a membership change on behalf of {@code caller}. */
+  default <R> CompletableFuture<R> proposeChange(
+      ConfigurationChange change, Class<R> resultType, Caller caller) {
+    return proposeChange(change, resultType);
+  }
 }

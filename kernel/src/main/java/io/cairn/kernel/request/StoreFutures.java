@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Helpers that compose futures so that a failure is always a plain {@link StoreException}. The
@@ -36,6 +37,33 @@ public final class StoreFutures {
       }
       run(future, () -> relay(next.apply(result), future));
     });
+    return future;
+  }
+
+  /**
+   * Like {@link #then}, for a step that waits before a write. A caller in this process leaves by
+   * cancelling the returned future. The write is then not begun, or is cancelled too.
+   */
+  public static <R> CompletableFuture<R> thenWrite(
+      CompletionStage<?> stage, Supplier<CompletableFuture<R>> write) {
+    CompletableFuture<R> future = new CompletableFuture<>();
+    relay(
+        then(
+            stage,
+            _ -> {
+              if (future.isCancelled()) {
+                return future;
+              }
+              CompletableFuture<R> begun = write.get();
+              var _ =
+                  future.whenComplete((_, _) -> {
+                    if (future.isCancelled()) {
+                      begun.cancel(false);
+                    }
+                  });
+              return begun;
+            }),
+        future);
     return future;
   }
 

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 final class StoreFuturesTest {
@@ -27,5 +30,24 @@ final class StoreFuturesTest {
         .isInstanceOfSatisfying(
             StoreException.class,
             failure -> assertThat(failure.reason()).isInstanceOf(Reason.Internal.class));
+  }
+
+  @Test
+  void cancelledWriteIsNotBegunOrIsCancelledToo() {
+    CompletableFuture<String> admitted = new CompletableFuture<>();
+    List<CompletableFuture<String>> begun = new ArrayList<>();
+    Supplier<CompletableFuture<String>> write =
+        () -> {
+          begun.add(new CompletableFuture<>());
+          return begun.getLast();
+        };
+    CompletableFuture<String> early = StoreFutures.thenWrite(admitted, write);
+    CompletableFuture<String> late = StoreFutures.thenWrite(admitted, write);
+
+    early.cancel(false);
+    admitted.complete("");
+    late.cancel(false);
+
+    assertThat(begun).singleElement().matches(CompletableFuture::isCancelled);
   }
 }

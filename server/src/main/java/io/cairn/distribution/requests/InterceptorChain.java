@@ -90,7 +90,7 @@ final class InterceptorChain {
     CompletableFuture<Requester> admitted = admit(caller, request);
     return admitted.state() == Future.State.SUCCESS
         ? action.get()
-        : StoreFutures.then(admitted, _ -> action.get().toCompletableFuture());
+        : StoreFutures.thenWrite(admitted, () -> action.get().toCompletableFuture());
   }
 
   /** Like {@link #write}, except that the process itself may always read (I6). */

@@ -50,6 +50,16 @@ public record Caller(
     boolean ended();
 
     /**
+     * Whether the client may have stopped waiting, and so may since have written newer values. The
+     * store then sends no write of this call to the log; a clean-up needs a call of its own. A call
+     * can be abandoned before it has ended: an HTTP client that has closed its side of the
+     * connection may still read the response.
+     */
+    default boolean isAbandoned() {
+      return ended();
+    }
+
+    /**
      * Runs {@code action} exactly once, when the call ends for any reason. If the call has already
      * ended, the action runs immediately. The action must be short; it runs on any thread.
      */
