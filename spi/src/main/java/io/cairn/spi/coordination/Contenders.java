@@ -5,6 +5,7 @@ import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Compare;
+import io.cairn.spi.store.DeleteRequest;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValue;
 import io.cairn.spi.store.KeyValueFormat;
@@ -17,6 +18,7 @@ import io.cairn.spi.store.ResponseHeader;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.store.TxnRequest;
 import io.cairn.spi.store.TxnResult;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,6 +26,11 @@ import java.util.concurrent.CompletionStage;
 /**
  * Queues the clients that contend for a named lock or election. Contenders are served in the order
  * in which their keys were created.
+ *
+ * <p>Calls with the same lease share a key, and the deletion by one call may arrive long after the
+ * client has made the next. Two rules keep it from taking away a lock that is held. Every deletion
+ * names the modification revision that its call has seen. And a call reports the lock as held only
+ * at a revision that it has written itself.
  */
 @ThreadSafe
 final class Contenders {
@@ -44,9 +51,9 @@ final class Contenders {
    * A contender's place in the queue.
    *
    * @param name the prefix of the keys of all contenders
-   * @param own the contender's key, as it was when the contender arrived
+   * @param own the contender's key, as this call has written it, without the value
    * @param oldest whether the contender is first in the queue
-   * @param header the header of the transaction that found or created the key
+   * @param header the header of the transaction that wrote the key
    */
   record Place(Bytes name, KeyValue own, boolean oldest, ResponseHeader header) {}
 
@@ -85,61 +92,43 @@ final class Contenders {
     }
     KeyRange all = keys(name);
     Bytes key = joined(all.key(), Bytes.utf8(Long.toHexString(lease)));
-    PutRequest put = new PutRequest(key, value, lease, false, false, false);
-    RangeRequest own = RangeRequest.of(KeyRange.single(key));
-    // Omit the value, because the call would hold memory for it throughout the wait.
-    RangeRequest first = byCreation(all, SortOrder.ASCEND, true, 0);
+    // Omit the values, because the call would hold memory for them throughout the wait.
     TxnRequest entry =
-        new TxnRequest(List.of(createdAt(key, 0)), List.of(put, first), List.of(own, first));
-    return departures
-        .finishNow(key)
-        .thenCompose(ignored -> store.kv().txn(caller, entry))
-        .thenCompose(entered -> {
-          Place place = place(all.key(), put, entered);
-          return entered.succeeded() || place.oldest()
-              ? CompletableFuture.completedFuture(place)
-              : takeOver(caller, name, put, place);
-        });
-  }
-
-  /**
-   * Rewrites the key of an earlier wait, so that the end of that wait does not delete it. A client
-   * repeats its call on another member, and the first may notice the lost connection much later.
-   */
-  private CompletionStage<Place> takeOver(Caller caller, Bytes name, PutRequest put, Place place) {
-    long created = place.own().createRevision();
-    TxnRequest rewrite =
         new TxnRequest(
-            List.of(createdAt(put.key(), created)),
-            List.of(put, RangeRequest.of(KeyRange.single(put.key()))),
+            List.of(),
+            List.of(
+                new PutRequest(key, value, lease, false, false, false),
+                withoutValue(key, false),
+                byCreation(all, SortOrder.ASCEND, true, 0)),
             List.of());
     return store
         .kv()
-        .txn(caller, rewrite)
-        .thenCompose(done -> {
-          if (!done.succeeded()) {
-            return enter(caller, name, put.lease(), put.value());
-          }
-          KeyValue own = KeyValueFormat.decode(firstRecord(done, 1).compact());
-          return CompletableFuture.completedFuture(
-              new Place(place.name(), own, false, done.header()));
+        .txn(caller, entry)
+        .thenApply(entered -> {
+          KeyValue own = KeyValueFormat.decode(firstRecord(entered, 1).compact());
+          long oldest = KeyValueFormat.decode(firstRecord(entered, 2)).createRevision();
+          return new Place(all.key(), own, own.createRevision() == oldest, entered.header());
         });
   }
 
-  private static Place place(Bytes name, PutRequest put, TxnResult entered) {
-    KeyValue own =
-        entered.succeeded()
-            ? new KeyValue(
-                put.key(),
-                entered.header().revision(),
-                entered.header().revision(),
-                1,
-                put.value(),
-                put.lease())
-            : KeyValueFormat.decode(firstRecord(entered, 0).compact());
-    boolean oldest =
-        KeyValueFormat.decode(firstRecord(entered, 1)).createRevision() == own.createRevision();
-    return new Place(name, own, oldest, entered.header());
+  private static RangeRequest withoutValue(Bytes key, boolean serializable) {
+    return new RangeRequest(
+        KeyRange.single(key),
+        0,
+        0,
+        SortOrder.NONE,
+        SortTarget.KEY,
+        serializable,
+        true,
+        false,
+        0,
+        0,
+        0,
+        0);
+  }
+
+  private static long modRevision(RangeResult found) {
+    return found.kvs().isEmpty() ? 0 : KeyValueFormat.decode(found.kvs().getFirst()).modRevision();
   }
 
   private static Bytes firstRecord(TxnResult result, int index) {
@@ -188,14 +177,60 @@ final class Contenders {
   private CompletionStage<ResponseHeader> confirmed(Caller caller, Place place, String expired) {
     return store
         .kv()
-        .range(caller, RangeRequest.of(KeyRange.single(place.own().key())))
-        .thenApply(found -> {
-          if (found.kvs().isEmpty()
-              || KeyValueFormat.decode(found.kvs().getFirst()).createRevision()
-                  != place.own().createRevision()) {
+        .range(caller, withoutValue(place.own().key(), false))
+        .thenCompose(found ->
+            modRevision(found) == place.own().modRevision()
+                ? CompletableFuture.completedFuture(found.header())
+                : reclaim(caller, place.own(), expired));
+  }
+
+  /** Rewrites a key that another call has written since, unless it has been deleted. */
+  private CompletionStage<ResponseHeader> reclaim(Caller caller, KeyValue own, String expired) {
+    TxnRequest rewrite =
+        new TxnRequest(
+            List.of(createdAt(own.key(), own.createRevision())),
+            List.of(new PutRequest(own.key(), Bytes.EMPTY, 0, false, true, true)),
+            List.of());
+    return store
+        .kv()
+        .txn(caller, rewrite)
+        .thenApply(done -> {
+          if (!done.succeeded()) {
             throw new CoordinationException(expired);
           }
-          return found.header();
+          return done.header();
+        });
+  }
+
+  /**
+   * Deletes {@code key} if the {@code conditions} hold. This member's copy of the key may be
+   * outdated, which costs another attempt. A call that has been abandoned makes none.
+   */
+  CompletionStage<TxnResult> release(Caller caller, Bytes key, List<Compare> conditions) {
+    return store
+        .kv()
+        .range(caller, withoutValue(key, true))
+        .thenCompose(found -> release(caller, key, conditions, modRevision(found)));
+  }
+
+  private CompletionStage<TxnResult> release(
+      Caller caller, Bytes key, List<Compare> conditions, long seen) {
+    List<Compare> all = new ArrayList<>(conditions);
+    all.add(hasRevision(key, Compare.Target.MOD, seen));
+    TxnRequest deletion =
+        new TxnRequest(
+            all,
+            List.of(new DeleteRequest(KeyRange.single(key), false)),
+            List.of(withoutValue(key, false)));
+    return store
+        .kv()
+        .txn(caller, deletion)
+        .thenCompose(done -> {
+          long actual =
+              done.results().getFirst() instanceof RangeResult found ? modRevision(found) : seen;
+          return actual == seen
+              ? CompletableFuture.completedFuture(done)
+              : release(caller, key, conditions, actual);
         });
   }
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.spi.coordination;
 
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.memory.MemoryCharge;
-import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Compare;
 import io.cairn.spi.store.DeleteRequest;
@@ -11,10 +11,9 @@ import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValue;
 import io.cairn.spi.store.TxnRequest;
 import io.cairn.spi.store.TxnResult;
-import java.util.LinkedHashMap;
+import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Map;
-import java.util.SequencedMap;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -34,31 +33,20 @@ final class Departures {
   /** The memory overhead of a queued deletion, excluding its key and token. */
   private static final int DEPARTURE_BYTES = 384;
 
-  private record Departure(
-      Bytes key,
-      Caller caller,
-      TxnRequest deletion,
-      MemoryCharge charge,
-      CompletableFuture<Void> finished) {}
+  private record Departure(Caller caller, TxnRequest deletion, MemoryCharge charge) {}
 
   private final BiFunction<Caller, TxnRequest, CompletionStage<TxnResult>> txn;
 
   // These fields are guarded by this object's lock.
-  private final SequencedMap<Bytes, Departure> queue = new LinkedHashMap<>();
-  private final Map<Bytes, Departure> inFlight = new LinkedHashMap<>();
-
-  /**
-   * The number of deletions in flight. There may be several for one key, because calls with the
-   * same lease share a key, and each call can send a deletion when it stops waiting.
-   */
-  private int inFlightCount;
+  private final Queue<Departure> queue = new ArrayDeque<>();
+  private int inFlight;
 
   Departures(BiFunction<Caller, TxnRequest, CompletionStage<TxnResult>> txn) {
     this.txn = txn;
   }
 
   /**
-   * Deletes {@code contender} with the permissions of {@code caller}, unless a later wait has
+   * Deletes {@code contender} with the permissions of {@code caller}, unless another call has
    * rewritten it. The deletion is sent even if the original call has already ended.
    */
   @SuppressWarnings("ReferenceEquality") // Only Caller.LOCAL stands for the process itself.
@@ -82,31 +70,10 @@ final class Departures {
             List.of());
     MemoryCharge charge = caller.call().memory().newLastingCharge();
     charge.set(DEPARTURE_BYTES + key.key().length() + (token == null ? 0L : token.length()));
-    release(
-        enqueue(new Departure(key.key(), detached, deletion, charge, new CompletableFuture<>())));
-    sendQueued();
-  }
-
-  /**
-   * Sends the deletion of {@code key} at once if that deletion is queued. The stage completes when
-   * the deletion has finished. A contender that reuses the key must first wait for this stage.
-   * Otherwise the old deletion could remove the key while the contender is using it.
-   *
-   * <p>Cancelling the deletion instead would be unsafe, because the contender has not been
-   * authenticated yet.
-   */
-  CompletionStage<?> finishNow(Bytes key) {
-    Departure queued;
     synchronized (this) {
-      queued = queue.remove(key);
-      if (queued == null) {
-        Departure sent = inFlight.get(key);
-        return sent == null ? CompletableFuture.completedFuture(null) : sent.finished;
-      }
-      begin(queued);
+      queue.add(new Departure(detached, deletion, charge));
     }
-    var unused = send(queued).thenRun(this::sendQueued);
-    return queued.finished;
+    sendQueued();
   }
 
   private void sendQueued() {
@@ -123,42 +90,21 @@ final class Departures {
 
   /** Sends a deletion. If the deletion fails, the key is deleted when its lease expires. */
   private CompletableFuture<?> send(Departure departure) {
-    var unused =
-        txn.apply(departure.caller, departure.deletion)
-            .whenComplete((value, thrown) -> finish(departure));
-    return departure.finished;
-  }
-
-  private void finish(Departure departure) {
-    release(departure);
-    synchronized (this) {
-      inFlight.remove(departure.key, departure);
-      inFlightCount--;
-    }
-    departure.finished.complete(null);
-  }
-
-  private synchronized @Nullable Departure enqueue(Departure departure) {
-    return queue.put(departure.key, departure);
+    return txn.apply(departure.caller, departure.deletion)
+        .toCompletableFuture()
+        .handle((value, thrown) -> {
+          departure.charge.close();
+          synchronized (this) {
+            return --inFlight;
+          }
+        });
   }
 
   private synchronized @Nullable Departure take() {
-    if (queue.isEmpty() || inFlightCount >= IN_FLIGHT_MAX) {
+    if (queue.isEmpty() || inFlight >= Scale.count(IN_FLIGHT_MAX)) {
       return null;
     }
-    Departure first = queue.pollFirstEntry().getValue();
-    begin(first);
-    return first;
-  }
-
-  private void begin(Departure departure) {
-    inFlight.put(departure.key, departure);
-    inFlightCount++;
-  }
-
-  private static void release(@Nullable Departure departure) {
-    if (departure != null) {
-      departure.charge.close();
-    }
+    inFlight++;
+    return queue.remove();
   }
 }

@@ -4,11 +4,9 @@ package io.cairn.spi.coordination;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
-import io.cairn.spi.store.DeleteRequest;
-import io.cairn.spi.store.KeyRange;
+import io.cairn.spi.store.Compare;
 import io.cairn.spi.store.KeyValue;
 import io.cairn.spi.store.KeyValueFormat;
-import io.cairn.spi.store.Operation;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.ResponseHeader;
 import io.cairn.spi.store.StoreService;
@@ -71,27 +69,23 @@ public final class Elections {
           KeyValue own = place.own();
           Won won =
               new Won(place.header(), new Term(name, own.key(), own.createRevision(), own.lease()));
-          CompletionStage<?> proclaimed =
-              own.value().equals(value)
-                  ? CompletableFuture.completedFuture(null)
-                  : proclaimed(caller, won.term(), value);
-          return proclaimed
-              .thenCompose(ignored ->
-                  place.oldest()
-                      ? CompletableFuture.completedFuture(null)
-                      : contenders.awaitTurn(caller, wait, place, "election: not leader"))
-              .thenApply(ignored -> won);
+          return place.oldest()
+              ? CompletableFuture.completedFuture(won)
+              : contenders
+                  .awaitTurn(caller, wait, place, "election: not leader")
+                  .thenApply(ignored -> won);
         });
   }
 
   /** Replaces the leader's value. */
   public CompletionStage<TxnResult> proclaim(Caller caller, @Nullable Term term, Bytes value) {
-    return term == null ? termMissing() : proclaimed(caller, term, value);
-  }
-
-  private CompletionStage<TxnResult> proclaimed(Caller caller, Term term, Bytes value) {
+    if (term == null) {
+      return termMissing();
+    }
     PutRequest put = new PutRequest(term.key(), value, term.lease(), false, false, false);
-    return during(caller, term, put)
+    return store
+        .kv()
+        .txn(caller, new TxnRequest(during(term), List.of(put), List.of()))
         .thenApply(done -> {
           if (!done.succeeded()) {
             throw new CoordinationException("election: not leader");
@@ -102,20 +96,11 @@ public final class Elections {
 
   /** Gives up leadership. This has no effect if the term has already ended. */
   public CompletionStage<TxnResult> resign(Caller caller, @Nullable Term term) {
-    return term == null
-        ? termMissing()
-        : during(caller, term, new DeleteRequest(KeyRange.single(term.key()), false));
+    return term == null ? termMissing() : contenders.release(caller, term.key(), during(term));
   }
 
-  private CompletionStage<TxnResult> during(Caller caller, Term term, Operation change) {
-    return store
-        .kv()
-        .txn(
-            caller,
-            new TxnRequest(
-                List.of(Contenders.createdAt(term.key(), term.revision())),
-                List.of(change),
-                List.of()));
+  private static List<Compare> during(Term term) {
+    return List.of(Contenders.createdAt(term.key(), term.revision()));
   }
 
   private static <T> CompletionStage<T> termMissing() {

@@ -7,8 +7,11 @@ import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.DeleteRequest;
 import io.cairn.spi.store.DeleteResult;
 import io.cairn.spi.store.KeyRange;
+import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.ResponseHeader;
+import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.StoreService;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -67,6 +70,14 @@ public final class Locks {
    * Releases a lock, or removes the contender from the queue if it has not acquired the lock yet.
    */
   public CompletionStage<DeleteResult> unlock(Caller caller, Bytes key) {
-    return store.kv().delete(caller, new DeleteRequest(KeyRange.single(key), false));
+    return contenders
+        .release(caller, key, List.of())
+        .thenApply(done -> (DeleteResult) done.results().getFirst())
+        .exceptionallyCompose(failure ->
+            // A user who may write the key but not read it can unlock too, as in etcd.
+            failure.getCause() instanceof StoreException refusal
+                    && refusal.reason() instanceof Reason.PermissionDenied
+                ? store.kv().delete(caller, new DeleteRequest(KeyRange.single(key), false))
+                : CompletableFuture.failedStage(failure));
   }
 }

@@ -35,33 +35,6 @@ final class DeparturesTest {
     assertThat(deleted).hasSize(100_000);
   }
 
-  @Test
-  void returningContenderWaitsForItsQueuedDeletionAndCannotDropIt() {
-    IntStream.range(0, Departures.IN_FLIGHT_MAX).forEach(i -> depart("key" + i));
-    depart("gone");
-    depart("returned");
-
-    var mayEnter = departures.finishNow(Bytes.utf8("returned")).toCompletableFuture();
-
-    assertThat(deleted).endsWith("returned").doesNotContain("gone");
-    assertThat(mayEnter).isNotDone();
-    List.copyOf(pending).forEach(deletion -> deletion.completeExceptionally(refusal));
-    assertThat(mayEnter).isCompleted();
-    assertThat(deleted).containsOnlyOnce("gone", "returned");
-  }
-
-  @Test
-  void returningContenderWaitsForItsDeletionInFlight() {
-    depart("returned");
-
-    var mayEnter = departures.finishNow(Bytes.utf8("returned")).toCompletableFuture();
-
-    assertThat(mayEnter).isNotDone();
-    assertThat(departures.finishNow(Bytes.utf8("other")).toCompletableFuture()).isCompleted();
-    pending.getFirst().completeExceptionally(refusal);
-    assertThat(mayEnter).isCompleted();
-  }
-
   private void depart(String key) {
     departures.add(Caller.LOCAL, new KeyValue(Bytes.utf8(key), 5, 5, 1, Bytes.EMPTY, 7));
   }

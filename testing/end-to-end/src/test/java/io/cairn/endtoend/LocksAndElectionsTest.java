@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.cairn.spi.store.AuthRequest.Permission;
 import io.cairn.apiprotos.etcdserverpb.LeaseGrantRequest;
 import io.cairn.apiprotos.etcdserverpb.LeaseRevokeRequest;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
@@ -19,6 +20,11 @@ import io.cairn.apiprotos.v3lockpb.LockRequest;
 import io.cairn.apiprotos.v3lockpb.LockResponse;
 import io.cairn.apiprotos.v3lockpb.UnlockRequest;
 import io.cairn.distribution.EmbeddedServer;
+import io.cairn.spi.coordination.Locks;
+import io.cairn.spi.store.AuthRequest;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.KeyRange;
 import io.grpc.Context;
 import io.grpc.Context.CancellableContext;
 import java.nio.file.Path;
@@ -68,7 +74,33 @@ final class LocksAndElectionsTest {
 
     assertThat(first.getKey().toStringUtf8()).isEqualTo("same/" + Long.toHexString(lease));
     assertThat(again.getKey()).isEqualTo(first.getKey());
-    assertThat(again.getHeader().getRevision()).isEqualTo(first.getHeader().getRevision());
+    var kv = client.kv().range(RangeRequest.newBuilder().setKey(first.getKey()).build()).getKvs(0);
+    assertThat(kv.getCreateRevision()).isEqualTo(first.getHeader().getRevision());
+    assertThat(kv.getModRevision()).isEqualTo(again.getHeader().getRevision());
+  }
+
+  @Test
+  void userWhoMayOnlyWriteCanUnlock(@TempDir Path folder) throws Exception {
+    try (EmbeddedServer other =
+        EmbeddedServer.start("--data-dir=" + folder.resolve("data"), "--backend=memory")) {
+      Locks locks = new Locks(other.store());
+      Bytes key = locks.lock(Caller.LOCAL, Bytes.utf8("l"), 0).toCompletableFuture().get().key();
+      for (AuthRequest request :
+          List.of(
+              new AuthRequest.UserAdd("root", "", true),
+              new AuthRequest.UserGrantRole("root", "root"),
+              new AuthRequest.RoleAdd("janitor"),
+              new AuthRequest.RoleGrantPermission(
+                  "janitor", new Permission(Permission.Kind.WRITE, KeyRange.single(key))),
+              new AuthRequest.UserAdd("ann", "", true),
+              new AuthRequest.UserGrantRole("ann", "janitor"),
+              new AuthRequest.Enable())) {
+        var _ = other.store().auth().execute(Caller.LOCAL, request).toCompletableFuture().get();
+      }
+      Caller ann = new Caller(null, "ann", false, false, Caller.Call.ENDLESS);
+
+      assertThat(locks.unlock(ann, key).toCompletableFuture().get().deleted()).isOne();
+    }
   }
 
   @Test
