@@ -8,11 +8,13 @@ import io.cairn.kernel.lease.LeaseRegistry.Lease;
 import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <table>
  *   <caption>A lease, as the leader sees it</caption>
  *   <tr><th>state</th><th>becomes</th><th>because</th></tr>
+ *   <tr><td>inherited</td><td>running</td><td>its first renewal in this term</td></tr>
+ *   <tr><td>inherited</td><td>due</td><td>its deadline has passed, and its turn has come</td></tr>
  *   <tr><td>running</td><td>running</td><td>a renewal resets its deadline</td></tr>
  *   <tr><td>running</td><td>due</td><td>its deadline passes</td></tr>
  *   <tr><td>due</td><td>gone</td><td>its revoke is applied; waiting renewals fail, because the
@@ -32,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>any</td><td>unknown</td><td>this member no longer leads; waiting renewals complete as
  *   NotLeading</td></tr>
  * </table>
+ *
+ * <p>Leases that a new leader inherits may all reach their deadlines at once, and are revoked at a
+ * limited rate. They take their turn after the running leases, and can be renewed until then.
  *
  * <p>A due lease is never renewed. A renewal promises that the lease lasts for another TTL, but the
  * command that revokes the lease may already be in the log. Deadlines are in milliseconds, because
@@ -43,11 +50,8 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 final class LeaseClock implements LeaseRegistry.Listener {
-  /** The maximum number of leases that may expire within one second after a change of leader. */
-  static final int EXPIRIES_PER_SECOND = 750;
-
-  /** Deadlines are spread over time only if there are at least this many leases. */
-  static final int SPREAD_FROM = 1000;
+  /** The checks of revoked leases are removed only if there are more than this many. */
+  private static final int STALE_CHECKS_MIN = 1000;
 
   /** The outcome of a renewal. */
   sealed interface Renewal {
@@ -76,6 +80,7 @@ final class LeaseClock implements LeaseRegistry.Listener {
     private final long id;
     private final long ttlSeconds;
     private final long grantIndex;
+    private boolean isInherited;
     // Whether the applied state has a checkpoint of the lease.
     private boolean checkpointed;
     // The sequence number of the latest checkpoint proposed for the lease; 0 once that checkpoint
@@ -95,17 +100,15 @@ final class LeaseClock implements LeaseRegistry.Listener {
       this.atMillis = atMillis;
     }
 
-    /** A new leader may have set the deadline more than one TTL away, so it never moves back. */
-    private void extendFrom(long nowMillis) {
-      long later = Math.max(atMillis, after(nowMillis, ttlSeconds));
-      atMillis = later;
+    private boolean isDue(long nowMillis) {
+      return !isInherited && nowMillis >= atMillis;
     }
   }
 
   /**
-   * A priority queue entry that says when to check a lease for expiry. Each deadline has exactly
-   * one entry. A renewal moves the deadline but leaves the entry alone. If the check finds that the
-   * deadline has moved, it is rescheduled.
+   * A priority queue entry that says when to check a lease for expiry. Each deadline that is not
+   * inherited has exactly one entry. A renewal moves the deadline but leaves the entry alone. If
+   * the check finds that the deadline has moved, it is rescheduled.
    */
   private record Check(long atMillis, Deadline deadline) {}
 
@@ -121,6 +124,8 @@ final class LeaseClock implements LeaseRegistry.Listener {
   // The map's order is undefined, so code that iterates over it sorts the result.
   private final Map<Long, Deadline> deadlines = new ConcurrentHashMap<>();
   private final PriorityQueue<Check> checks = new PriorityQueue<>(BY_TIME);
+  // The leases at the beginning of the term, by deadline. Some are no longer inherited.
+  private Queue<Deadline> inherited = new ArrayDeque<>();
   // The term in which this member tracks deadlines; 0 if it is not tracking them.
   private long term;
   private long renewals;
@@ -139,9 +144,7 @@ final class LeaseClock implements LeaseRegistry.Listener {
 
   /**
    * Starts tracking lease deadlines. Each lease gets its full TTL, or its remaining time if it has
-   * a checkpoint. {@code extensionMillis} is added to give clients time to find this leader. If
-   * there are many leases, their deadlines are staggered. Otherwise, all leases that expired while
-   * there was no leader would be revoked at once.
+   * a checkpoint. {@code extensionMillis} is added to give clients time to find this leader.
    */
   void promote(long newTerm, List<Lease> leases, long extensionMillis) {
     demote();
@@ -151,26 +154,13 @@ final class LeaseClock implements LeaseRegistry.Listener {
       List<Deadline> all = new ArrayList<>(leases.size());
       for (Lease lease : leases) {
         long left = lease.remainingSeconds() > 0 ? lease.remainingSeconds() : lease.ttlSeconds();
-        all.add(new Deadline(lease, after(now, left) + extensionMillis));
-      }
-      if (all.size() >= Scale.count(SPREAD_FROM)) {
-        spread(all);
-      }
-      for (Deadline deadline : all) {
+        Deadline deadline = new Deadline(lease, after(now, left) + extensionMillis);
+        deadline.isInherited = true;
         deadlines.put(deadline.id, deadline);
-        checks.add(new Check(deadline.atMillis, deadline));
+        all.add(deadline);
       }
-    }
-  }
-
-  /** Delays deadlines so that at most {@link #EXPIRIES_PER_SECOND} fall within any one second. */
-  private static void spread(List<Deadline> all) {
-    all.sort(Comparator.<Deadline>comparingLong(d -> d.atMillis).thenComparingLong(d -> d.id));
-    int perSecond = Scale.count(EXPIRIES_PER_SECOND);
-    for (int i = perSecond; i < all.size(); i++) {
-      Deadline deadline = all.get(i);
-      long earliest = all.get(i - perSecond).atMillis + 1000;
-      deadline.atMillis = Math.max(deadline.atMillis, earliest);
+      all.sort(Comparator.<Deadline>comparingLong(d -> d.atMillis).thenComparingLong(d -> d.id));
+      inherited = new ArrayDeque<>(all);
     }
   }
 
@@ -186,6 +176,7 @@ final class LeaseClock implements LeaseRegistry.Listener {
       }
       deadlines.clear();
       checks.clear();
+      inherited = new ArrayDeque<>();
     }
     waiting.forEach(stage -> stage.complete(NOT_LEADING));
   }
@@ -210,11 +201,12 @@ final class LeaseClock implements LeaseRegistry.Listener {
       if (deadline == null) {
         return;
       }
+      deadline.isInherited = false;
       waiting = deadline.waiting;
       // Revoking a lease leaves its scheduled check in the priority queue until the check is due.
       // If a client kept granting and revoking long-lived leases, the queue would grow without
       // bound. So remove the stale checks once they outnumber the leases.
-      if (checks.size() > 2 * deadlines.size() + Scale.count(SPREAD_FROM)) {
+      if (checks.size() > 2 * deadlines.size() + Scale.count(STALE_CHECKS_MIN)) {
         checks.removeIf(check -> deadlines.get(check.deadline().id) != check.deadline());
       }
     }
@@ -238,9 +230,19 @@ final class LeaseClock implements LeaseRegistry.Listener {
     synchronized (lock) {
       long now = nowMillis();
       Deadline deadline = deadlines.get(id);
-      if (deadline != null && now < deadline.atMillis) {
-        deadline.extendFrom(now);
+      if (deadline != null && !deadline.isDue(now)) {
+        extend(deadline, now);
       }
+    }
+  }
+
+  /** A response may have reported the extension by a new leader, so no deadline moves back. */
+  private void extend(Deadline deadline, long nowMillis) {
+    long later = Math.max(deadline.atMillis, after(nowMillis, deadline.ttlSeconds));
+    deadline.atMillis = later;
+    if (deadline.isInherited) {
+      deadline.isInherited = false;
+      checks.add(new Check(later, deadline));
     }
   }
 
@@ -255,7 +257,7 @@ final class LeaseClock implements LeaseRegistry.Listener {
       if (deadline == null) {
         return UNKNOWN;
       }
-      if (now >= deadline.atMillis) {
+      if (deadline.isDue(now)) {
         CompletableFuture<Renewal> waiting = deadline.waiting;
         if (waiting == null) {
           waiting = new CompletableFuture<>();
@@ -263,7 +265,7 @@ final class LeaseClock implements LeaseRegistry.Listener {
         }
         return new Renewal.Due(waiting);
       }
-      deadline.extendFrom(now);
+      extend(deadline, now);
       renewals++;
       return new Renewal.Renewed(deadline.ttlSeconds, deadline.checkpointed || deadline.noted != 0);
     }
@@ -277,8 +279,8 @@ final class LeaseClock implements LeaseRegistry.Listener {
   }
 
   /**
-   * Returns up to {@code max} expired leases, in order of their deadlines. A lease that still
-   * exists after {@code retryMillis} is returned again.
+   * Returns up to {@code max} expired leases, in order of their deadlines, the inherited ones last.
+   * A lease that still exists after {@code retryMillis} is returned again.
    */
   List<Long> takeDue(int max, long retryMillis) {
     List<Long> due = new ArrayList<>();
@@ -297,6 +299,18 @@ final class LeaseClock implements LeaseRegistry.Listener {
           }
         }
         check = checks.peek();
+      }
+      while (due.size() < max && !inherited.isEmpty()) {
+        Deadline first = inherited.element();
+        if (first.isInherited) {
+          if (first.atMillis > now) {
+            break;
+          }
+          first.isInherited = false;
+          due.add(first.id);
+          checks.add(new Check(now + retryMillis, first));
+        }
+        inherited.remove();
       }
     }
     return due;
@@ -354,14 +368,14 @@ final class LeaseClock implements LeaseRegistry.Listener {
     synchronized (lock) {
       long now = nowMillis();
       Deadline deadline = deadlines.get(id);
-      return term == sinceTerm && deadline != null && deadline.atMillis <= now
+      return term == sinceTerm && deadline != null && deadline.isDue(now)
           ? new LeaseRevoke(id, sinceTerm, deadline.grantIndex)
           : null;
     }
   }
 
   /**
-   * The remaining time of a lease, rounded towards zero; negative if the lease is overdue.
+   * The remaining time of a lease, rounded towards zero; negative only if the lease is due.
    *
    * @return milliseconds, or null if this member has no deadline for the lease
    */
@@ -369,7 +383,10 @@ final class LeaseClock implements LeaseRegistry.Listener {
     synchronized (lock) {
       long now = nowMillis();
       Deadline deadline = deadlines.get(id);
-      return deadline == null ? null : deadline.atMillis - now;
+      if (deadline == null) {
+        return null;
+      }
+      return deadline.isDue(now) ? deadline.atMillis - now : Math.max(0, deadline.atMillis - now);
     }
   }
 

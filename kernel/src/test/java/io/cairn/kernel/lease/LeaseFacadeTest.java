@@ -380,6 +380,45 @@ final class LeaseFacadeTest {
   }
 
   @Test
+  void deadClientsLeaseEndsOnTimeAmongManyThatAreRenewed() {
+    inheritLeases(6000, 2);
+
+    for (int second = 0; second < 4; second++) {
+      for (int id = 1; id < 6000; id++) {
+        assertThat(world.keepAlive(id))
+            .isCompletedWithValueMatching(kept -> kept.ttlSeconds() == 2);
+      }
+      world.passMillisAndApply(1000);
+    }
+
+    assertThat(world.registry.exists(6000)).isFalse();
+    assertThat(world.registry.count()).isEqualTo(5999);
+  }
+
+  @Test
+  void leaseThatAwaitsItsTurnInAMassExpiryCanBeRenewedAndThenEndsOnTime() {
+    inheritLeases(9000, 2);
+    world.passMillisAndApply(5000);
+    assertThat(world.timeToLive(9000).ttlSeconds()).isZero();
+
+    assertThat(world.keepAlive(9000)).isCompletedWithValueMatching(kept -> kept.ttlSeconds() == 2);
+    world.passMillisAndApply(2000);
+    assertThat(world.registry.exists(9000)).isTrue();
+    world.passMillisAndApply(600);
+
+    assertThat(world.registry.exists(9000)).isFalse();
+    assertThat(world.registry.count()).isGreaterThan(3000);
+  }
+
+  private void inheritLeases(int count, long ttlSeconds) {
+    for (int id = 1; id <= count; id++) {
+      world.grant(id, ttlSeconds);
+    }
+    world.follow(3, 0);
+    world.lead(4);
+  }
+
+  @Test
   void checkpointedLeaseKeepsRemainingTimeUntilRenewalRevertsIt() {
     world.grant(1, 600);
     world.registry.checkpoint(1, 100, world.mutations);
