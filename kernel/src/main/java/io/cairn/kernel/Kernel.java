@@ -269,6 +269,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
             statePublisher,
             replica.records,
             replica.flush,
+            replica.pins,
             memberStatus,
             callers,
             scheduler,

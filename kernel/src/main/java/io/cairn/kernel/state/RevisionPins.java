@@ -9,6 +9,7 @@ import io.cairn.spi.store.StoreException;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the revisions that are still being read for unfinished responses. If such a revision is
@@ -98,6 +99,27 @@ public final class RevisionPins {
       }
       pin.close();
     }
+  }
+
+  /** The clock by which pins expire. */
+  public TimeSource time() {
+    return time;
+  }
+
+  /**
+   * Delays the compaction that is being published, which has not freed anything yet. Returns {@code
+   * former} if that pin is still in effect, and otherwise a new pin.
+   *
+   * @param revision the compact revision before this compaction
+   */
+  @OnLane("apply")
+  public synchronized Pin delay(@Nullable Pin former, long revision, TimeLimit limit) {
+    if (former != null && former.kept) {
+      return former;
+    }
+    Pin pin = new Pin(revision, limit);
+    pins.add(pin);
+    return pin;
   }
 
   /**

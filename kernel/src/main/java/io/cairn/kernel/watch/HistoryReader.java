@@ -9,10 +9,14 @@ import io.cairn.kernel.state.FlushedEngine;
 import io.cairn.kernel.state.StatePublisher;
 import io.cairn.kernel.watch.BatchBuilder.Step;
 import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,11 +27,17 @@ import org.jspecify.annotations.Nullable;
 final class HistoryReader {
   private final StatePublisher statePublisher;
   private final FlushedEngine flushed;
+  private final RetainedHistory retained;
 
   // Only the catch-up lane uses this.
   private final IndexSearches searches;
 
-  HistoryReader(StatePublisher statePublisher, FlushedEngine flushed, IndexSearches searches) {
+  HistoryReader(
+      StatePublisher statePublisher,
+      FlushedEngine flushed,
+      RetainedHistory retained,
+      IndexSearches searches) {
+    this.retained = retained;
     this.statePublisher = statePublisher;
     this.flushed = flushed;
     this.searches = searches;
@@ -115,12 +125,10 @@ final class HistoryReader {
       watchBatch = fill(new RecentEvents(cursor), to, builder);
     } else {
       long last = Math.min(to, view.firstRevision() - 1);
-      try (StoredEvents events = stored(watcher, from, fromSub, last)) {
-        // A compaction publishes its revision before it deletes records. So if the compact revision
-        // is still at or below `from`, the view has all the required records.
-        long compactRevision = compactRevision();
-        if (from < compactRevision) {
-          return WatchBatch.compacted(compactRevision);
+      try (StoredEvents events = stored(watcher.range, from, fromSub, last)) {
+        // Ask after the view is open, so that it has all records from the oldest revision on.
+        if (from < retained.oldestRevision()) {
+          return WatchBatch.compacted(compactRevision());
         }
         watchBatch = fill(events, last, builder);
       }
@@ -129,6 +137,30 @@ final class HistoryReader {
       throw new IllegalStateException("a blocking read of the history returned no result");
     }
     return watchBatch;
+  }
+
+  /**
+   * Visits all events in the revisions {@code from} to {@code to}, of which none may have been
+   * freed. May block.
+   *
+   * @return false if the visit has ended at a damaged record
+   */
+  boolean tryVisitAll(long from, long to, Consumer<EventCursor> visitor) {
+    try {
+      visit(
+          KeyRange.ALL,
+          from,
+          0,
+          to,
+          event -> {
+            visitor.accept(event);
+            return true;
+          });
+      return true;
+    } catch (StorageException.Damaged damage) {
+      flushed.damaged(damage);
+      return false;
+    }
   }
 
   /**
@@ -157,6 +189,25 @@ final class HistoryReader {
   }
 
   private void again(EventSpan span, long from, long to, BatchBuilder builder, EventRuns runs) {
+    visit(
+        span.watcher().range,
+        from,
+        from == span.from() ? span.fromSub() : 0,
+        to,
+        event -> {
+          if (span.endsBefore(event)) {
+            return false;
+          }
+          if (span.has(event)) {
+            runs.add(builder.eventFor(span.watcher(), event));
+          }
+          return true;
+        });
+  }
+
+  /** Visits at least the events of {@code range}, for as long as the visitor returns true. */
+  private void visit(
+      KeyRange range, long from, int fromSub, long to, Predicate<EventCursor> visitor) {
     long at = from;
     while (at <= to) {
       RecentView view = statePublisher.state().recent();
@@ -165,12 +216,10 @@ final class HistoryReader {
       try (EventCursor events =
           recent != null
               ? new RecentEvents(recent)
-              : stored(span.watcher(), at, at == span.from() ? span.fromSub() : 0, last)) {
-        for (;
-            events.isOn() && events.main() <= last && !span.endsBefore(events);
-            events.advance()) {
-          if (span.has(events)) {
-            runs.add(builder.eventFor(span.watcher(), events));
+              : stored(range, at, at == from ? fromSub : 0, last)) {
+        for (; events.isOn() && events.main() <= last; events.advance()) {
+          if (!visitor.test(events)) {
+            return;
           }
         }
       }
@@ -180,18 +229,19 @@ final class HistoryReader {
 
   /**
    * Opens a cursor over the stored events in the revisions {@code from} to {@code to}. Revisions
-   * without events for the watcher may be skipped. This saves work when a watcher covers few keys
-   * and has fallen far behind.
+   * without events in the range may be skipped. This saves work when a watcher covers few keys and
+   * has fallen far behind.
    *
    * @param fromSub how many changes of the first revision are skipped. A large revision is read in
    *     many parts, each of which begins where the previous one ended
    */
-  private StoredEvents stored(Watcher watcher, long from, int fromSub, long to) {
+  private StoredEvents stored(KeyRange range, long from, int fromSub, long to) {
     return new StoredEvents(
         flushed.engine(),
         statePublisher,
+        retained,
         searches,
-        watcher.range,
+        range,
         new RevisionKey(from, fromSub, false),
         to);
   }

@@ -48,8 +48,8 @@ final class IndexSearches {
   }
 
   /**
-   * Returns null if a search would take more than {@code stepsMax} steps. No revision from that of
-   * {@code from} on may be compacted.
+   * Returns null if a search would take more than {@code stepsMax} steps. The index must not have
+   * been compacted beyond the revision of {@code from}.
    */
   @Nullable Found find(IndexView index, KeyRange range, RevisionKey from, long to, long stepsMax) {
     Search known = latest.get(range);

@@ -42,6 +42,7 @@ final class StoredEvents implements EventCursor {
   private static final int FIRST_STEPS_MAX = 4096;
 
   private final StatePublisher statePublisher;
+  private final RetainedHistory retained;
   private final IndexSearches searches;
   private final StorageView view;
   private final KeyRange range;
@@ -68,11 +69,13 @@ final class StoredEvents implements EventCursor {
   StoredEvents(
       StorageEngine engine,
       StatePublisher statePublisher,
+      RetainedHistory retained,
       IndexSearches searches,
       KeyRange range,
       RevisionKey from,
       long to) {
     this.statePublisher = statePublisher;
+    this.retained = retained;
     this.searches = searches;
     this.view = engine.view();
     this.range = range;
@@ -115,7 +118,7 @@ final class StoredEvents implements EventCursor {
     IndexSearches.Found found;
     try (StateView state = StateView.pin(statePublisher)) {
       // The index may have lost compacted records that the engine's older view still has.
-      boolean isWhole = state.state().compactRevision() < unread.main();
+      boolean isWhole = retained.oldestRevision() <= unread.main();
       found = isWhole ? searches.find(state.keys(), range, unread, to, stepsMax) : null;
     }
     if (found == null) {

@@ -429,12 +429,16 @@ final class StreamDelivery {
     }
   }
 
-  /** Ends the stream, which has sent all that it can, unless that would harm a watcher. */
+  /**
+   * Ends the stream, which has sent all that it can, unless that would harm a watcher. A client
+   * reopens a stream only for its watchers, so a stream without any stays.
+   */
   private void finishMove() {
     long recentRevision = moveFrom;
     moveFrom = 0;
     State state = statePublisher.state();
     if (!memberStatus.availability().isServing()
+        && !watchers.isEmpty()
         && watchers.values().stream()
             .filter(watcher -> !watcher.compacted)
             .noneMatch(watcher ->

@@ -58,6 +58,8 @@ final class StreamInbox {
   private volatile boolean accessChanged;
   private volatile long moveFrom;
   private boolean closed;
+  // Whether the stream has served a watcher since the last call of takeStalled().
+  private boolean hasServed;
   // The watcher for which this stream has an outstanding catch-up read. The read is either in
   // progress, or finished but not yet consumed by the stream.
   private @Nullable Watcher fetching;
@@ -184,6 +186,7 @@ final class StreamInbox {
       if (watcher.gone || watcher.fetching) {
         return null;
       }
+      hasServed = true;
       WatchBatch fetched = watcher.fetched;
       watcher.fetched = null;
       if (fetched != null && isFetching(watcher)) {
@@ -304,6 +307,22 @@ final class StreamInbox {
   }
 
   // Any thread may call the following methods.
+
+  /** The first revision that may have unsent events for {@code watcher}. */
+  long firstUnsent(Watcher watcher) {
+    synchronized (lock) {
+      return watcher.gone ? Long.MAX_VALUE : watcher.firstUnsent();
+    }
+  }
+
+  /** Whether the stream has work, but its client has asked for none since the last call. */
+  boolean takeStalled() {
+    synchronized (lock) {
+      boolean isStalled = woken && !hasServed;
+      hasServed = false;
+      return isStalled;
+    }
+  }
 
   Optional<WaitingWatcher> findLongestWaiting() {
     synchronized (lock) {

@@ -5,6 +5,7 @@ import io.cairn.kernel.request.Callers;
 import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.state.FlushedEngine;
 import io.cairn.kernel.state.RecordReader;
+import io.cairn.kernel.state.RevisionPins;
 import io.cairn.kernel.state.StatePublisher;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.environment.Scale;
@@ -43,6 +44,7 @@ public final class WatchFacade implements WatchService, AutoCloseable {
       StatePublisher statePublisher,
       RecordReader records,
       FlushedEngine flushed,
+      RevisionPins pins,
       MemberStatus memberStatus,
       Callers callers,
       Scheduler scheduler,
@@ -52,6 +54,7 @@ public final class WatchFacade implements WatchService, AutoCloseable {
         statePublisher,
         new IndexedPreviousRecords(records, statePublisher),
         flushed,
+        pins,
         memberStatus,
         callers,
         scheduler,
@@ -63,6 +66,7 @@ public final class WatchFacade implements WatchService, AutoCloseable {
       StatePublisher statePublisher,
       PreviousRecords previous,
       FlushedEngine flushed,
+      RevisionPins pins,
       MemberStatus memberStatus,
       Callers callers,
       Scheduler scheduler,
@@ -72,8 +76,10 @@ public final class WatchFacade implements WatchService, AutoCloseable {
     this.memberStatus = memberStatus;
     this.callers = callers;
     this.previous = previous;
+    RetainedHistory retained = new RetainedHistory(statePublisher, pins);
     this.historyReader =
-        new HistoryReader(statePublisher, flushed, new IndexSearches(options.catchUpBytes() / 8));
+        new HistoryReader(
+            statePublisher, flushed, retained, new IndexSearches(options.catchUpBytes() / 8));
     this.catchUp =
         new CatchUp(
             scheduler,
@@ -81,7 +87,16 @@ public final class WatchFacade implements WatchService, AutoCloseable {
             flushed,
             builder(true, Scale.count(CatchUp.RECORDS_PER_TURN)),
             options.catchUpBytes());
-    this.hub = new WatchHub(statePublisher, memberStatus, callers, scheduler, rng, options);
+    this.hub =
+        new WatchHub(
+            statePublisher,
+            historyReader,
+            retained,
+            memberStatus,
+            callers,
+            scheduler,
+            rng,
+            options);
     memberStatus.whenWithdrawn(hub::close);
   }
 

@@ -30,6 +30,8 @@ import java.util.function.Consumer;
 @ThreadSafe
 final class WatchHub {
   private final StatePublisher statePublisher;
+  private final HistoryReader historyReader;
+  private final RetainedHistory retained;
   private final Callers callers;
   private final Scheduler scheduler;
   private final Lane lane;
@@ -54,12 +56,16 @@ final class WatchHub {
 
   WatchHub(
       StatePublisher statePublisher,
+      HistoryReader historyReader,
+      RetainedHistory retained,
       MemberStatus memberStatus,
       Callers callers,
       Scheduler scheduler,
       Rng rng,
       WatchOptions options) {
     this.statePublisher = statePublisher;
+    this.historyReader = historyReader;
+    this.retained = retained;
     this.callers = callers;
     this.access = callers.view();
     this.scheduler = scheduler;
@@ -163,17 +169,22 @@ final class WatchHub {
   /** Called on the apply lane once the new state, {@code after}, is visible to readers. */
   private void published(State before, State after) {
     noticeAccess();
-    if (after.revision() == before.revision()) {
-      return;
+    if (after.revision() != before.revision()) {
+      Wakes wakes = new Wakes();
+      note(before, after, wakes);
+      revision = after.revision();
+      wakes.streams.forEach(StreamInbox::wake);
     }
-    Wakes wakes = new Wakes();
+    retained.published(after, this::listWatchers);
+  }
+
+  private List<Watcher> listWatchers() {
+    List<Watcher> all = new ArrayList<>();
     synchronized (lock) {
-      if (registry.size() > 0) {
-        note(before.revision() + 1, after, wakes);
-      }
+      registry.forEachOfEverything(all::add);
+      registry.forEachOfSome(all::add);
     }
-    revision = after.revision();
-    wakes.streams.forEach(StreamInbox::wake);
+    return all;
   }
 
   /**
@@ -189,23 +200,45 @@ final class WatchHub {
     }
   }
 
-  private void note(long from, State state, Wakes wakes) {
-    registry.forEachOfEverything(wakes);
-    if (!registry.asksForKeys()) {
-      return;
+  @SuppressWarnings("ReferenceEquality") // A snapshot brings another store.
+  private void note(State before, State after, Wakes wakes) {
+    long from = before.revision() + 1;
+    synchronized (lock) {
+      registry.forEachOfEverything(wakes);
+      if (!registry.asksForKeys()) {
+        return;
+      }
+      RecentCursor records = after.recent().from(from);
+      if (records != null) {
+        while (records.next()) {
+          wakes.revision = records.main();
+          registry.forEach(records.key(), wakes);
+        }
+        return;
+      }
     }
-    RecentCursor records = state.recent().from(from);
-    if (records == null) {
-      // The recent log lacks these records: either a snapshot was installed, or one entry wrote
-      // more data than the log retains. The changed keys are therefore unknown, so any watcher may
-      // have events.
-      registry.forEachOfSome(new Gap(from, state.revision(), wakes.streams));
-      return;
+    // A snapshot may span any number of revisions, so each watcher searches it for itself.
+    if (before.store() != after.store() || !tryNoteStored(from, after.revision(), wakes)) {
+      synchronized (lock) {
+        registry.forEachOfSome(new Gap(from, after.revision(), wakes.streams));
+      }
     }
-    while (records.next()) {
-      wakes.revision = records.main();
-      registry.forEach(records.key(), wakes);
-    }
+  }
+
+  /**
+   * Notes a batch that was too large for the recent log. It is read back once, which costs less
+   * than applying it did. Returns false if a record is damaged.
+   */
+  private boolean tryNoteStored(long from, long to, Wakes wakes) {
+    return historyReader.tryVisitAll(
+        from,
+        to,
+        event -> {
+          wakes.revision = event.main();
+          synchronized (lock) {
+            registry.forEach(event.key(), wakes);
+          }
+        });
   }
 
   /**

@@ -16,7 +16,8 @@
  * apply lane began to note revisions for it</td></tr>
  *   <tr><td>live</td><td>catching up</td><td>128 noted revisions are pending, or a record has left
  *   memory</td></tr>
- *   <tr><td>catching up</td><td>compacted</td><td>compaction has overtaken it</td></tr>
+ *   <tr><td>catching up</td><td>compacted</td><td>a compaction has stopped waiting for it
+ *   ({@link io.cairn.kernel.watch.RetainedHistory})</td></tr>
  *   <tr><td>any</td><td>gone</td><td>it was cancelled, or its stream has ended</td></tr>
  * </table>
  *

@@ -7,6 +7,7 @@ import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.virtual.KernelWorld;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.CompactRequest;
 import io.cairn.spi.store.DeleteRequest;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.Operation;
@@ -19,7 +20,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests watchers of very large revisions, which are partly evicted from memory before they are
@@ -79,6 +84,74 @@ final class LargeRevisionWatchTest {
               " key20=%d bytes@%d -key20@%d".formatted(VALUE_BYTES, first + 1, first + 2) + last);
       stream.close();
     }
+  }
+
+  @Test
+  void largeChangeDoesNotWakeTheWatchersOfOtherKeys() {
+    try (KernelWorld world = filledWorld()) {
+      AtomicInteger wakes = new AtomicInteger();
+      WatchStream stream = world.kernel().watch().open(Caller.LOCAL, wakes::incrementAndGet);
+      stream.create(WatchClient.watching("other", "", 0));
+      stream.create(WatchClient.watching("a", "b", 0));
+      take(world, stream);
+      wakes.set(0);
+
+      var _ = rewriteAndCompact(world);
+      world.time.run();
+
+      assertThat(wakes).hasValue(0);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void compactionWaitsForAWatcherOnlyWhileItsClientReads(boolean reads) {
+    try (KernelWorld world = filledWorld()) {
+      WatchStream stream = world.kernel().watch().open(Caller.LOCAL, () -> {});
+      stream.create(WatchClient.withFragments(WatchClient.watching("key", "kez", 0)));
+      take(world, stream);
+
+      CompletableFuture<?> freed = rewriteAndCompact(world);
+      long pauseMillis = RetainedHistory.STALL_NANOS / 2_000_000;
+      List<WatchMessage> messages = new ArrayList<>();
+      for (int i = 0; i < 6; i++) {
+        world.time.passMillis(pauseMillis);
+        WatchMessage message = reads ? stream.next() : null;
+        if (message != null) {
+          messages.add(message);
+        }
+      }
+
+      assertThat(freed.isDone()).isNotEqualTo(reads);
+      assertThat(messages).allMatch(WatchMessage.Events.class::isInstance);
+      assertThat(take(world, stream).get(0L)).contains(reads ? "key39=" : "canceled");
+      world.time.passMillis(pauseMillis);
+      assertThat(freed).isCompleted();
+    }
+  }
+
+  private static KernelWorld filledWorld() {
+    KernelWorld world =
+        new KernelWorld(
+            KernelWorld.options(new KernelOptions.Flush(10_000, 1 << 20, 100, 4_000, 1 << 20)));
+    for (int i = 0; i < KEYS; i++) {
+      put(world, Bytes.utf8("key" + (10 + i)), 3 * VALUE_BYTES);
+    }
+    return world;
+  }
+
+  /** Applies a large revision, a small one and a compaction of both in one batch. */
+  private static CompletableFuture<?> rewriteAndCompact(KernelWorld world) {
+    List<Operation> puts = new ArrayList<>();
+    for (int i = 0; i < KEYS; i++) {
+      puts.add(new PutRequest(Bytes.utf8("key" + (10 + i)), Bytes.EMPTY, 0, false, true, false));
+    }
+    world.consensus().hold(true);
+    var _ = world.kernel().kv().txn(Caller.LOCAL, new TxnRequest(List.of(), puts, List.of()));
+    put(world, Bytes.utf8("last"), 1);
+    var freed = world.kernel().kv().compact(Caller.LOCAL, new CompactRequest(KEYS + 3, true));
+    world.consensus().hold(false);
+    return freed.toCompletableFuture();
   }
 
   private static void put(KernelWorld world, Bytes key, int valueBytes) {

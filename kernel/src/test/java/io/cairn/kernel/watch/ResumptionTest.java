@@ -10,6 +10,7 @@ import io.cairn.kernel.request.Availability;
 import io.cairn.kernel.virtual.MobileCall;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.WatchMessage;
 import io.cairn.spi.store.WatchRequest;
@@ -101,6 +102,20 @@ final class ResumptionTest {
 
     world.memberStatus.availability(new Availability(Availability.Obstacle.ISOLATED, true, false));
     assertThatThrownBy(() -> watch(BUSY)).isInstanceOf(StoreException.class);
+  }
+
+  @Test
+  void streamWithoutWatchersLearnsThatThereIsNoLeader() {
+    WatchClient client = watch();
+    fallSick(1);
+    assertThat(client.takeAll()).isEmpty();
+
+    world.memberStatus.availability(new Availability(Availability.Obstacle.ISOLATED, true, false));
+    world.time.run();
+
+    assertThatThrownBy(client::takeAll)
+        .isInstanceOfSatisfying(
+            StoreException.class, end -> assertThat(end.reason()).isEqualTo(new Reason.NoLeader()));
   }
 
   private WatchClient watch(WatchRequest... requests) {

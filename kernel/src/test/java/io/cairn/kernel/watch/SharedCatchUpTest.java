@@ -150,9 +150,9 @@ final class SharedCatchUpTest {
     catchUp(List.of(everything(REVISIONS - 10)));
     WatchClient late = world.client();
     late.stream.create(everything(REVISIONS - 10));
-    late.takeAll(); // Its read waits for the lane.
 
     world.compact(REVISIONS);
+    assertThat(late.takeAll()).singleElement().asString().endsWith("created");
     world.time.run();
 
     assertThat(late.takeAll()).containsExactly("0 #0 canceled at " + REVISIONS);

@@ -15,6 +15,7 @@ import io.cairn.kernel.records.RevisionKey;
 import io.cairn.kernel.request.Callers;
 import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.state.FlushedEngine;
+import io.cairn.kernel.state.RevisionPins;
 import io.cairn.kernel.state.State;
 import io.cairn.kernel.state.StatePublisher;
 import io.cairn.kernel.state.StateStore;
@@ -71,6 +72,7 @@ final class WatchWorld implements FlushedEngine, PreviousRecords {
   final RecentLog recent = new RecentLog(1, 0);
   private final StateStore store = Stores.empty();
   final StatePublisher statePublisher = new StatePublisher(state(1));
+  private final RevisionPins pins = new RevisionPins(statePublisher, time, Long.MAX_VALUE);
   final MemberStatus memberStatus = new MemberStatus(KernelOptions.defaults(11, 22), false);
   final WatchFacade watch;
   final List<Event> events = new ArrayList<>();
@@ -120,6 +122,7 @@ final class WatchWorld implements FlushedEngine, PreviousRecords {
             statePublisher,
             this,
             this,
+            pins,
             memberStatus,
             callers,
             lanes == null ? time : lanes,
@@ -290,6 +293,9 @@ final class WatchWorld implements FlushedEngine, PreviousRecords {
   void compact(long to) {
     compactRevision = to;
     publish();
+    while (pins.freeable(to, false) < to) { // No client reads meanwhile.
+      time.passMillis(1000);
+    }
     writeOut();
     Set<Bytes> seen = new LinkedHashSet<>();
     List<Mutation> freed = new ArrayList<>();

@@ -8,10 +8,13 @@ import io.cairn.simulator.environment.SimulatedDisk;
 import io.cairn.simulator.environment.SimulatedNetwork;
 import io.cairn.simulator.load.Credentials;
 import io.cairn.simulator.load.LoadClient;
+import io.cairn.simulator.load.Presence;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.AnswerRoom;
+import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.StoreException;
+import io.cairn.spi.store.WatchRequest;
 import io.cairn.spi.store.WatchStream;
 import io.cairn.virtualtime.EventQueue;
 import java.util.List;
@@ -145,8 +148,12 @@ final class SickMembers {
             .watch()
             .open(
                 Credentials.ofRoot()
-                    .caller(true, true, Runnable::run, AnswerRoom.UNBOUNDED, () -> false),
+                    .caller(true, true, Runnable::run, AnswerRoom.UNBOUNDED, new Presence()),
                 () -> {});
+    // A watcher that waits for a future revision can always move.
+    stream.create(
+        new WatchRequest(
+            Bytes.utf8("k"), Bytes.EMPTY, Integer.MAX_VALUE, false, false, false, false, 0, false));
     after(
         BOUND,
         () -> {
@@ -159,6 +166,7 @@ final class SickMembers {
                       0,
                       () -> {
                         try (stream) {
+                          var _ = stream.next(); // The response to the creation.
                           var _ = stream.next();
                           if (member.lastApplied() < index && isOverdue(since)) {
                             fail("L11", "a watch that could move is silent on " + member);
