@@ -3,6 +3,7 @@ package io.cairn.simulator.check;
 
 import io.cairn.simulator.history.Conversation;
 import io.cairn.simulator.history.History;
+import io.cairn.simulator.history.Hold;
 import io.cairn.simulator.history.LogEntry;
 import io.cairn.simulator.history.Watching;
 import java.util.ArrayList;
@@ -33,9 +34,12 @@ public final class Checks {
     List<Violation> violations = new ArrayList<>();
     List<LogEntry> log = history.log();
     boolean orderedFound = false;
+    boolean hasLocks = false;
     if (!log.isEmpty()) {
       OrderedCheck.Found ordered = OrderedCheck.run(clusterId, log, history.operations());
       orderedFound = !ordered.violations().isEmpty();
+      hasLocks =
+          WatchCheck.anyEvent(ordered.model(), Hold.KEYS, Watching.Flags.NONE, 0, Long.MAX_VALUE);
       violations.addAll(ordered.violations());
       for (Watching watching : history.watchings()) {
         violations.addAll(WatchCheck.run(ordered.model(), watching));
@@ -46,7 +50,7 @@ public final class Checks {
       violations.addAll(StreamCheck.run(conversation));
     }
     List<SearchCheck.Component> components =
-        searchSteps == 0 ? List.of() : SearchCheck.run(history.operations(), searchSteps);
+        searchSteps == 0 ? List.of() : SearchCheck.run(history.operations(), searchSteps, hasLocks);
     for (SearchCheck.Component component : components) {
       if (component.verdict() == SearchCheck.Verdict.VIOLATION) {
         String what = "no linearization exists for the operations on " + component.keys();

@@ -2,6 +2,7 @@
 package io.cairn.simulator.check;
 
 import io.cairn.simulator.history.Call;
+import io.cairn.simulator.history.Hold;
 import io.cairn.simulator.history.Operation;
 import io.cairn.simulator.history.Outcome;
 import io.cairn.spi.environment.OnLane;
@@ -60,6 +61,13 @@ public final class SearchCheck {
    *     undecided
    */
   public static List<Component> run(List<Operation> history, long stepsMax) {
+    return run(history, stepsMax, false);
+  }
+
+  /**
+   * If {@code hasLocks}, the keys of a lock have changed, which the history does not show either.
+   */
+  static List<Component> run(List<Operation> history, long stepsMax, boolean hasLocks) {
     List<Judged> judged =
         history.stream()
             .filter(SearchCheck::isJudged)
@@ -77,7 +85,9 @@ public final class SearchCheck {
     List<Component> result = new ArrayList<>();
     components.forEach((of, own) -> {
       Verdict verdict =
-          own.stream().anyMatch(one -> hasLease(one.operation().call()))
+          own.stream()
+                  .anyMatch(
+                      one -> hasLease(one.operation().call()) || (hasLocks && touchesLock(one)))
               ? Verdict.LEFT_OUT
               : OrderSearch.of(own, searchPruning).run(stepsMax);
       result.add(new Component(partition.keys(of), own.size(), verdict));
@@ -97,6 +107,10 @@ public final class SearchCheck {
         && !unknownRead
         && !past
         && !operation.call().isSerializable();
+  }
+
+  private static boolean touchesLock(Judged one) {
+    return one.footprint().touched().stream().anyMatch(range -> range.contains(Hold.NAME));
   }
 
   private static boolean hasLease(Call call) {

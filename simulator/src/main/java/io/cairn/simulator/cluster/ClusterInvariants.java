@@ -19,7 +19,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +56,8 @@ public final class ClusterInvariants {
   private final Map<Bytes, Long> operations = new HashMap<>();
   // For each proposed operation, the highest term that its entry may have.
   private final Map<Long, LongSupplier> termsMax = new TreeMap<>();
+  private final Set<Long> abandoned = new TreeSet<>();
+  private final Map<Long, Long> snapshotRevisions = new TreeMap<>();
   private long newestTerm;
   private long highestCompactRevision;
   private long configurationIndex;
@@ -77,18 +81,27 @@ public final class ClusterInvariants {
    */
   void proposed(long operation, Bytes payload, LongSupplier termMax) {
     operations.put(payload, operation);
-    termsMax.put(operation, termMax);
+    termsMax.put(operation, abandoned.contains(operation) ? () -> 0 : termMax);
   }
 
-  /** Forbids proposing an operation again (I16). Returns whether it is proposed and not applied. */
-  public boolean abandon(long operation) {
-    LongSupplier termMax = termsMax.get(operation);
-    if (termMax == null) {
-      return false;
-    }
-    long term = termMax.getAsLong();
-    termsMax.put(operation, () -> term);
-    return true;
+  /** Forbids proposing an operation from now on, for the first time or again (I16). */
+  public void abandon(long operation) {
+    abandoned.add(operation);
+    termsMax.computeIfPresent(
+        operation,
+        (_, termMax) -> {
+          long term = termMax.getAsLong();
+          return () -> term;
+        });
+  }
+
+  void installed(SimulatedMember member) {
+    snapshotRevisions.merge(member.id(), member.kernel().published().state().revision(), Math::max);
+  }
+
+  /** The highest revision of a snapshot that a member has installed, or 0. */
+  public long snapshotRevision(long member) {
+    return snapshotRevisions.getOrDefault(member, 0L);
   }
 
   /**
@@ -121,7 +134,7 @@ public final class ClusterInvariants {
       check(
           termMax == null || entry.term() <= termMax.getAsLong(),
           "I16",
-          () -> "entry " + entry.index() + " was proposed again after its caller had left");
+          () -> "entry " + entry.index() + " was proposed after its caller had left");
       log.add(new Applied(entry.term(), entry.payload(), change, queue.eventTime()));
       if (entry.term() < newestTerm) {
         coverageCounters.count("entries of an older term applied");

@@ -314,6 +314,7 @@ final class ObservedConsensus implements Consensus {
         @Override
         public void install() {
           sink.install();
+          invariants.installed(member);
           member.appliedThrough(point.index());
           coverageCounters.count("states installed");
           if (member.kernel().leases().listLeases().stream()

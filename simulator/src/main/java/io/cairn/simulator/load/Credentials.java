@@ -13,7 +13,6 @@ import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,14 +56,13 @@ public final class Credentials {
    *
    * @param triesOthers whether the client can use another member
    * @param executor continues the request once the member has verified the token
-   * @param hasLeft whether the client has stopped waiting
    */
   public Caller caller(
       boolean requireLeader,
       boolean triesOthers,
       Executor executor,
       AnswerRoom room,
-      BooleanSupplier hasLeft) {
+      ClientState client) {
     return user == null
         ? Caller.LOCAL
         : new Caller(
@@ -72,7 +70,7 @@ public final class Credentials {
             hasCertificate ? user : null,
             requireLeader,
             false,
-            new SimulatedCall(executor, room, triesOthers, hasLeft));
+            new SimulatedCall(executor, room, triesOthers, client));
   }
 
   /**
@@ -83,16 +81,21 @@ public final class Credentials {
   }
 
   private record SimulatedCall(
-      Executor executor, AnswerRoom room, boolean triesOtherMembers, BooleanSupplier hasLeft)
+      Executor executor, AnswerRoom room, boolean triesOtherMembers, ClientState client)
       implements Caller.Call {
     @Override
     public boolean ended() {
-      return hasLeft.getAsBoolean();
+      return client.hasEnded();
+    }
+
+    @Override
+    public boolean isAbandoned() {
+      return client.isAbandoned();
     }
 
     @Override
     public void onEnd(Runnable action) {
-      // Only writes are cancelled, and they register no action.
+      client.onEnd(action);
     }
   }
 
@@ -100,9 +103,13 @@ public final class Credentials {
     return user == null;
   }
 
+  boolean usesToken() {
+    return user != null && !hasCertificate;
+  }
+
   /** Whether the client still needs to log in. Its calls are anonymous until it has a token. */
   boolean lackToken() {
-    return user != null && !hasCertificate && token == null;
+    return usesToken() && token == null;
   }
 
   /** Asks a member for a token. No token is issued while authentication is disabled. */
@@ -117,7 +124,7 @@ public final class Credentials {
                   .kernel()
                   .auth()
                   .execute(
-                      caller(false, false, Runnable::run, AnswerRoom.UNBOUNDED, () -> false),
+                      caller(false, false, Runnable::run, AnswerRoom.UNBOUNDED, new ClientState()),
                       request)
                   .whenComplete((result, _) -> {
                     if (result instanceof AuthResult.Token issued) {

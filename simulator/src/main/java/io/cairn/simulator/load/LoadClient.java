@@ -19,19 +19,25 @@ import io.cairn.virtualtime.EventQueue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** A client that has one call in flight at a time and never retries. */
+/**
+ * A client that has one call in flight at a time and never retries. It may leave a write at any
+ * moment. The history still records the member's verdict.
+ */
 @OnLane("simulation")
 public final class LoadClient {
   private static final long MILLI = 1_000_000;
 
   /** The client's timeout, which is longer than the request timeout of any member. */
   private static final long TIMEOUT_NANOS = 12_000 * MILLI;
+
+  /** A client logs in again before one of this many calls, so that tokens are often new. */
+  private static final int CALLS_PER_LOGIN = 16;
+
+  private static final int WRITES_PER_DEPARTURE = 6;
 
   private final SimulatedCluster cluster;
   private final EventQueue queue;
@@ -41,7 +47,6 @@ public final class LoadClient {
   private final Mix mix;
   private final Rng rng;
   private final int number;
-  private final Set<Long> abandoned = new TreeSet<>();
   private boolean stopped;
   private long pending;
   private boolean mayBeInFlight;
@@ -122,7 +127,7 @@ public final class LoadClient {
       return;
     }
     SimulatedMember member = up.get(rng.below(up.size()));
-    if (credentials.lackToken() && rng.below(2) == 0) {
+    if (credentials.usesToken() && rng.below(credentials.lackToken() ? 2 : CALLS_PER_LOGIN) == 0) {
       credentials.logIn(cluster, member);
       think();
     } else {
@@ -168,7 +173,6 @@ public final class LoadClient {
             "client connection",
             () -> {
               if (life.isAlive()) {
-                abandonSome(operation);
                 watchConnection(operation, life);
               } else {
                 finish(operation, new Outcome.Unknown("connection lost"));
@@ -176,25 +180,35 @@ public final class LoadClient {
             });
   }
 
-  /** The caller of every third slow put leaves. The history still records the member's verdict. */
-  private void abandonSome(long operation) {
-    if (operation % 3 == 0
-        && recorder.operation(operation).call() instanceof Call.Put
-        && !credentials.isProcess()
-        && cluster.invariants().abandon(operation)) {
-      abandoned.add(operation);
+  /** Leaves at once, or within a second, each order of magnitude being as likely. */
+  private void leave(MemberLife life, long operation, ClientState client) {
+    Runnable notice = rng.below(2) == 0 ? client::abandon : client::end;
+    Runnable leave =
+        () -> {
+          if (pending == operation) {
+            cluster.reached().count("writes abandoned");
+            cluster.invariants().abandon(operation);
+            notice.run();
+          }
+        };
+    int magnitude = rng.below(21);
+    if (magnitude == 0) {
+      leave.run();
+    } else {
+      queue.after(1000L << magnitude, "client leaves", () -> life.enter(leave));
     }
   }
 
   private void begin(SimulatedMember member, Call call, long operation, MemberLife life) {
     AnswerRoom room = rng.below(2) == 0 ? AnswerRoom.UNBOUNDED : new ScarceMemory();
+    ClientState client = new ClientState();
+    boolean isWrite = !call.isRead() && !(call instanceof Call.KeepAlive);
+    if (isWrite && !credentials.isProcess() && rng.below(WRITES_PER_DEPARTURE) == 0) {
+      leave(life, operation, client);
+    }
     Caller caller =
         credentials.caller(
-            false,
-            triesOtherMembers(),
-            task -> member.call(operation, task),
-            room,
-            () -> abandoned.contains(operation));
+            false, triesOtherMembers(), task -> member.call(operation, task), room, client);
     mayBeInFlight =
         !(call instanceof Call.Range || call instanceof Call.KeepAlive)
             && member.kernel().isServing();
@@ -205,7 +219,7 @@ public final class LoadClient {
         cluster.kernelDecisions().answers(member, call, calledAt, response);
       }
       if (failure != null) {
-        var _ = cluster.invariants().abandon(operation);
+        cluster.invariants().abandon(operation);
       }
       Outcome outcome = outcome(response, failure);
       // The response is in flight, and is lost if the member dies meanwhile.
@@ -240,10 +254,13 @@ public final class LoadClient {
     }
     Throwable cause = failure instanceof CompletionException e ? e.getCause() : failure;
     if (cause instanceof StoreException refusal) {
-      // Real clients repeat a write after this error, so it must have had no effect (G5).
-      return refusal.reason() instanceof Reason.DeadlineExceeded
-          ? new Outcome.No(refusal.reason())
-          : Outcome.ofRefusal(refusal.reason());
+      return switch (refusal.reason()) {
+        // Clients repeat or supersede a write after these errors, so it must have had no effect
+        // (G5).
+        case Reason.DeadlineExceeded _, Reason.RequestCanceled _, Reason.CallCanceled _ ->
+            new Outcome.No(refusal.reason());
+        default -> Outcome.ofRefusal(refusal.reason());
+      };
     }
     cluster.found(
         new InvariantFailure(

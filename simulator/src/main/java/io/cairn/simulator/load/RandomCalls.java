@@ -94,7 +94,9 @@ public final class RandomCalls {
           oneIn(4)
               ? new Call.Compact(
                   new CompactRequest(
-                      Math.max(1, newestRevision - rng.below(30)) + (oneIn(20) ? 50 : 0), oneIn(2)))
+                      Math.max(1, newestRevision - rng.below(oneIn(2) ? 2 : 30))
+                          + (oneIn(20) ? 50 : 0),
+                      oneIn(2)))
               : new Call.Put(put());
       case LEASE -> lease();
     };

@@ -98,7 +98,8 @@ final class WatchConnection {
     this.permissions = new WatchPermissions(cluster, member, credentials.user());
     int kind = rng.below(4);
     Caller caller =
-        credentials.caller(kind == 0, kind == 1, life::enter, AnswerRoom.UNBOUNDED, () -> false);
+        credentials.caller(
+            kind == 0, kind == 1, life::enter, AnswerRoom.UNBOUNDED, new ClientState());
     life.whenOver(() -> {
       messages.clear();
       end();

@@ -165,6 +165,29 @@ public record Knobs(
         longestValueBytes);
   }
 
+  /** Returns a copy that keeps only {@code bytes} of recent or unflushed records in memory. */
+  public Knobs withMemory(int bytes) {
+    return new Knobs(
+        heartbeatMillis,
+        electionMillis,
+        segmentBytes,
+        entriesForOthers,
+        appendBytes,
+        inflight,
+        windowBytes,
+        flushOperations,
+        flushBytes,
+        flushMillis,
+        bytes,
+        barrierBytes,
+        progressMillis,
+        requestMillis,
+        probePerMille,
+        fragmentBytes,
+        bytes,
+        longestValueBytes);
+  }
+
   /** Picks a random value for every knob except {@code longestValueBytes}, which is 0. */
   public static Knobs draw(Rng rng) {
     int heartbeat = pick(rng, 20, 50, 100);

@@ -21,10 +21,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/** Asks members for the keys of their leases, and compares the responses with the model (Q1). */
+/**
+ * Asks members for the keys of their leases, and compares the responses with the model (Q1). It
+ * also checks their remaining time (Q2).
+ */
 @OnLane("simulation")
 final class LeaseQueries {
-  private static final int QUERIES = 40;
+  private static final int QUERIES = 120;
 
   /** A response, and the member's revisions at the call and at the response. */
   private record Query(LeaseService.TimeToLive response, long from, long to) {}
@@ -69,13 +72,16 @@ final class LeaseQueries {
             });
   }
 
-  void check(StoreModel model, CoverageCounters reached) {
+  void check(StoreModel model, long electionMillis, CoverageCounters reached) {
     for (Query query : queries) {
       LeaseService.TimeToLive found = query.response;
       if (found.grantedTtlSeconds() > 0
           && LongStream.rangeClosed(query.from, query.to)
               .noneMatch(revision -> keysOf(found.id(), model, revision).equals(found.keys()))) {
         throw new InvariantFailure("Q1", "the lease never had the keys in " + query);
+      }
+      if (found.ttlSeconds() > found.grantedTtlSeconds() + electionMillis / 1000) {
+        throw new InvariantFailure("Q2", "the lease outlives its TTL and an election: " + query);
       }
       reached.add("keys of leases checked", found.keys().size());
     }

@@ -95,6 +95,17 @@ public record Plan(
     return faults.stream().map(Fault.Timed::fault).anyMatch(type::isInstance);
   }
 
+  /** Whether a member may stand still for seconds, and then go on. */
+  boolean stallsMembers() {
+    return Stream.of(
+            Fault.Pause.class,
+            Fault.Machine.class,
+            Fault.Sleep.class,
+            Fault.Disk.class,
+            Fault.Sick.class)
+        .anyMatch(this::has);
+  }
+
   Plan withOption(Fault option) {
     return withFaults(
         Stream.concat(Stream.of(new Fault.Timed(0, option)), faults.stream()).toList());

@@ -6,9 +6,9 @@ import io.cairn.simulator.cluster.SimulatedCluster;
 import io.cairn.simulator.cluster.SimulatedMember;
 import io.cairn.simulator.environment.SimulatedDisk;
 import io.cairn.simulator.environment.SimulatedNetwork;
+import io.cairn.simulator.load.ClientState;
 import io.cairn.simulator.load.Credentials;
 import io.cairn.simulator.load.LoadClient;
-import io.cairn.simulator.load.Presence;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.AnswerRoom;
@@ -148,7 +148,7 @@ final class SickMembers {
             .watch()
             .open(
                 Credentials.ofRoot()
-                    .caller(true, true, Runnable::run, AnswerRoom.UNBOUNDED, new Presence()),
+                    .caller(true, true, Runnable::run, AnswerRoom.UNBOUNDED, new ClientState()),
                 () -> {});
     // A watcher that waits for a future revision can always move.
     stream.create(

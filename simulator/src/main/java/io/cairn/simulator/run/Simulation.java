@@ -2,6 +2,8 @@
 package io.cairn.simulator.run;
 
 import io.cairn.environment.SplitMixRng;
+import io.cairn.simulator.check.CancellationCheck;
+import io.cairn.simulator.check.LockCheck;
 import io.cairn.simulator.check.OrderedCheck;
 import io.cairn.simulator.check.Violation;
 import io.cairn.simulator.check.WatchCheck;
@@ -12,9 +14,11 @@ import io.cairn.simulator.core.RandomCluster;
 import io.cairn.simulator.environment.SimulatedNetwork;
 import io.cairn.simulator.history.Call;
 import io.cairn.simulator.history.History;
+import io.cairn.simulator.history.Hold;
 import io.cairn.simulator.load.Administrator;
 import io.cairn.simulator.load.Credentials;
 import io.cairn.simulator.load.LoadClient;
+import io.cairn.simulator.load.LockingClient;
 import io.cairn.simulator.load.Mix;
 import io.cairn.simulator.load.Recorder;
 import io.cairn.simulator.load.WatchingClient;
@@ -34,7 +38,9 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +56,7 @@ public final class Simulation {
   private static final long MILLI = 1_000_000;
   private static final int PROBE_CLIENT = 99;
   private static final int FIRST_WATCHER = 100;
+  private static final int LOCKERS = 3;
 
   /**
    * If a plan has more than this many watchers, each watcher covers a single key. Otherwise too
@@ -68,6 +75,8 @@ public final class Simulation {
   private final List<LoadClient> clients = new ArrayList<>();
   private final List<WatchingClient> watchers = new ArrayList<>();
 
+  private final List<LockingClient> lockers = new ArrayList<>();
+  private final Set<Integer> promptWatchers = new TreeSet<>();
   private final List<Violation> violations = new ArrayList<>();
 
   /**
@@ -128,6 +137,7 @@ public final class Simulation {
       faults();
       cluster.outside().allowFaults(false);
       clients.forEach(LoadClient::stop);
+      lockers.forEach(LockingClient::stop);
       if (Plan.leaveMembersHealthy(plan.faults())) {
         awaitResponses("L7");
         mustComplete = recorder.operationCount();
@@ -159,6 +169,13 @@ public final class Simulation {
         violations.addAll(
             Review.run(
                 history, call -> call > earlyCalls && call <= mustComplete, cluster.reached()));
+        List<Hold> holds = lockers.stream().flatMap(locker -> locker.holds().stream()).toList();
+        violations.addAll(LockCheck.run(SimulatedCluster.CLUSTER_ID, history.log(), holds));
+        if (!plan.stallsMembers()) {
+          violations.addAll(
+              CancellationCheck.run(
+                  history, cluster.invariants()::snapshotRevision, promptWatchers));
+        }
       } catch (IllegalArgumentException e) {
         violations.add(new Violation("A", "a response cannot be decoded: " + e.getMessage()));
       }
@@ -248,16 +265,24 @@ public final class Simulation {
     }
     for (int i = 1; i <= plan.watchers(); i++) {
       Rng dice = rng.split("watcher " + i);
+      WatchingClient.Habits habits = habits(dice.split("habits"));
+      if (habits.pace() == WatchingClient.Pace.PROMPT) {
+        promptWatchers.add(FIRST_WATCHER + i);
+      }
       WatchingClient watcher =
           new WatchingClient(
               cluster,
               recorder,
               dice,
               FIRST_WATCHER + i,
-              habits(dice.split("habits")),
+              habits,
               plan.users() ? Credentials.ofUser(1 + i % plan.clients()) : Credentials.ofRoot());
       watchers.add(watcher);
       watcher.start();
+    }
+    for (int i = 1; i <= LOCKERS && plan.mix().kinds().contains(Mix.Kind.LEASE); i++) {
+      lockers.add(new LockingClient(cluster, rng.split("locker " + i), plan.mix(), i));
+      lockers.getLast().start();
     }
     Administrator administrator =
         new Administrator(cluster, rng.split("administrator"), plan.clients(), plan.millis());
@@ -266,6 +291,9 @@ public final class Simulation {
     }
     nemesis.schedule(plan.faults());
     leaseQueries.schedule(cluster, rng.split("lease queries"), plan.millis() * MILLI);
+    if (!plan.has(Fault.Spoil.class)) {
+      Bystanders.schedule(cluster, rng.split("bystanders"), plan.millis() * MILLI);
+    }
     long end = queue.now() + plan.millis() * MILLI;
     while (queue.now() < end
         && cluster.members().values().stream().anyMatch(SimulatedMember::isNew)) {
@@ -432,7 +460,7 @@ public final class Simulation {
       throw new InvariantFailure(
           "I8", "the store is at " + revision + ", the model at " + replayed.model().revision());
     }
-    leaseQueries.check(replayed.model(), cluster.reached());
+    leaseQueries.check(replayed.model(), plan.knobs().electionMillis(), cluster.reached());
     WatchingClient.Events events =
         (range, flags, from, to) -> WatchCheck.anyEvent(replayed.model(), range, flags, from, to);
     watchers.forEach(WatchingClient::settle);

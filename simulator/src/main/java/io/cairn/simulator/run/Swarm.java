@@ -50,6 +50,11 @@ public final class Swarm {
    */
   private static final int BUSY_MICROS = 3_000;
 
+  private static final int LARGE_WATCHERS = 8;
+
+  /** The memory for a few short records. */
+  private static final int SCARCE_BYTES = 100;
+
   private static final int LONGEST_VALUE = 1_000_000;
   private static final int SEGMENT_FOR_LONG_VALUES = 4 << 20;
 
@@ -86,6 +91,9 @@ public final class Swarm {
   /** Like {@link #plan(long)}, but also draws the consensus engine and the archive. */
   public static Plan planWithParts(long seed) {
     Plan plan = plan(seed);
+    if (plan.millis() == SHORT_MILLIS && new SplitMixRng(seed).split("large").below(8) == 0) {
+      return withLargeRevisions(plan);
+    }
     // The database and the object store have faults of their own.
     if (Plan.leaveMembersHealthy(plan.faults())) {
       return plan;
@@ -109,6 +117,26 @@ public final class Swarm {
     return plan.millis() == SHORT_MILLIS && dice.below(4) == 0
         ? plan.withOption(new Fault.Archive())
         : plan;
+  }
+
+  /**
+   * Returns a plan in which most revisions are too large to stay in memory, and compactions follow
+   * closely.
+   */
+  private static Plan withLargeRevisions(Plan plan) {
+    Set<Mix.Kind> kinds = EnumSet.of(Mix.Kind.TXN, Mix.Kind.DELETE, Mix.Kind.COMPACT);
+    return new Plan(
+        plan.seed(),
+        plan.members(),
+        plan.clients(),
+        LARGE_WATCHERS,
+        plan.idlePercent(),
+        false,
+        plan.millis(),
+        plan.knobs().withMemory(SCARCE_BYTES),
+        new Scale(plan.scale().countMax(), 1024, plan.scale().timeDivisor()),
+        new Mix(kinds, plan.mix().keys(), BUSY_MICROS * plan.clients(), Mix.LEASE_SECONDS),
+        plan.faults());
   }
 
   /**

@@ -54,7 +54,7 @@ final class AbandonedWritesTest {
   private static final List<String> TRANSPORTS = List.of("grpc", "grpc-java");
 
   /** Begins a write. Closing the result is the client's way of leaving. */
-  private interface Client {
+  interface Client {
     AutoCloseable begin(EmbeddedServer server) throws Exception;
   }
 
@@ -152,10 +152,10 @@ final class AbandonedWritesTest {
   private static Client http(String target, String body) {
     return server -> {
       Socket socket = new Socket(server.clientUrl().getHost(), server.clientUrl().getPort());
-      String request = "%s HTTP/1.1\r\nHost: a\r\nContent-Length: %d\r\n\r\n%s";
-      socket
-          .getOutputStream()
-          .write(request.formatted(target, body.length(), body).getBytes(UTF_8));
+      String request =
+          "%s HTTP/1.1\r\nHost: a\r\nContent-Length: %d\r\n\r\n%s"
+              .formatted(target, body.length(), body);
+      socket.getOutputStream().write(request.getBytes(UTF_8));
       return socket;
     };
   }
