@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.cairn.spi.store.AuthRequest.Permission;
 import io.cairn.apiprotos.etcdserverpb.LeaseGrantRequest;
 import io.cairn.apiprotos.etcdserverpb.LeaseRevokeRequest;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
@@ -22,6 +21,7 @@ import io.cairn.apiprotos.v3lockpb.UnlockRequest;
 import io.cairn.distribution.EmbeddedServer;
 import io.cairn.spi.coordination.Locks;
 import io.cairn.spi.store.AuthRequest;
+import io.cairn.spi.store.AuthRequest.Permission;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
