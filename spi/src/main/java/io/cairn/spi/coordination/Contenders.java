@@ -105,7 +105,16 @@ final class Contenders {
         .kv()
         .txn(caller, entry)
         .thenApply(entered -> {
-          KeyValue own = KeyValueFormat.decode(firstRecord(entered, 1).compact());
+          // A record without its value also lacks its lease.
+          KeyValue found = KeyValueFormat.decode(firstRecord(entered, 1));
+          KeyValue own =
+              new KeyValue(
+                  key,
+                  found.createRevision(),
+                  found.modRevision(),
+                  found.version(),
+                  Bytes.EMPTY,
+                  lease);
           long oldest = KeyValueFormat.decode(firstRecord(entered, 2)).createRevision();
           return new Place(all.key(), own, own.createRevision() == oldest, entered.header());
         });
