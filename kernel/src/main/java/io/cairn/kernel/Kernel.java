@@ -62,6 +62,7 @@ import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.network.PeerNetwork;
+import io.cairn.spi.plugin.HealthCheck;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.store.ClusterService;
 import io.cairn.spi.store.MaintenanceService;
@@ -495,9 +496,13 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
     return replica.memberStatus.availability().isServing();
   }
 
-  /** From now on, the member sends its clients to other members while it cannot serve. */
-  public void enableRedirects() {
-    availability.enableRedirects();
+  /**
+   * From now on, the member sends its clients to other members while it cannot serve.
+   *
+   * @return a check that says why it does so
+   */
+  public HealthCheck enableRedirects() {
+    return availability.enableRedirects();
   }
 
   /** Reaches the servers of the other members. */

@@ -6,7 +6,6 @@ import static io.cairn.spi.environment.EventLog.field;
 import dagger.Lazy;
 import io.cairn.archive.archiver.Archiver;
 import io.cairn.kernel.Kernel;
-import io.cairn.kernel.availability.AvailabilityReport;
 import io.cairn.kernel.cluster.FirstUse;
 import io.cairn.kernel.cluster.IdAssignedException;
 import io.cairn.kernel.cluster.MemberIds;
@@ -275,11 +274,8 @@ public final class MemberRun implements AutoCloseable {
               + " 'etcdctl auth enable'");
     }
     if (settings.upkeep().redirectsClients()) {
-      kernel.enableRedirects();
       // Under this name, /readyz lists the same checks as etcd does.
-      host.addCheck(
-          "linearizable_read",
-          () -> AvailabilityReport.problems(kernel.memberStatus().availability()));
+      host.addCheck("linearizable_read", kernel.enableRedirects());
     }
     return new StartResult.Serving(kernel);
   }

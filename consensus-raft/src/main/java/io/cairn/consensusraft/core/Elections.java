@@ -6,11 +6,11 @@ import io.cairn.consensusraft.core.Role.Follower;
 import io.cairn.consensusraft.core.Role.Leader;
 
 /**
- * Leader election: timeouts, pre-votes, votes.
+ * Leader election: timeouts, pre-votes, votes. docs/internals/leadership.md lists the rules.
  *
- * <p>A member that has heard from a leader within the election timeout ignores vote requests
- * (dissertation 4.2.3), unless the leader itself told the candidate to campaign. A pre-vote changes
- * no state, so a member that was cut off does not disturb the cluster when it returns (9.6).
+ * <p>A member that trusts its leader ignores vote requests (dissertation 4.2.3), unless that leader
+ * or a majority has already agreed to the campaign. A pre-vote changes no state, so a member that
+ * was cut off does not disturb the cluster when it returns (9.6).
  */
 final class Elections {
   private final CoreState state;
@@ -23,6 +23,11 @@ final class Elections {
 
   /** Handles a tick on a member that is not the leader. */
   void tick() {
+    if (state.role instanceof Follower follower
+        && follower.distrustTicks > 0
+        && --follower.distrustTicks == 0) {
+      follower.preVote = null;
+    }
     state.electionElapsed++;
     if (state.electionElapsed >= state.electionTimeout) {
       state.resetTimer();
@@ -58,6 +63,18 @@ final class Elections {
     }
   }
 
+  /** Asks the voters whether they distrust the leader too. Earlier grants count no longer. */
+  void onDistrust(long term) {
+    if (state.role instanceof Follower follower && state.leader != 0 && term == state.term) {
+      follower.distrustTicks = state.settings.electionTicks();
+      if (mayCampaign()) {
+        follower.preVote = new Candidate(true, 0);
+        follower.preVote.votes.put(state.self, true);
+        requestVotes(true, false);
+      }
+    }
+  }
+
   void onTimeoutNow() {
     if (mayCampaign()) {
       campaign(false, true);
@@ -66,10 +83,16 @@ final class Elections {
 
   void onVoteRequest(Message.VoteRequest request) {
     Message.Header header = request.header();
-    if (!request.forced() && hearsFromLeader()) {
+    if (!request.forced() && trustsLeader()) {
       return;
     }
     // Candidates that begin together would split the vote, so all but one give way.
+    if (request.pre()
+        && state.role instanceof Follower follower
+        && follower.preVote != null
+        && precedes(request)) {
+      return;
+    }
     if (request.pre() && state.role instanceof Candidate candidate && candidate.pre) {
       if (!precedes(request)) {
         state.role = new Follower();
@@ -99,6 +122,10 @@ final class Elections {
   }
 
   void onVoteResponse(Message.VoteResponse response) {
+    if (state.role instanceof Follower follower && follower.preVote != null) {
+      countDistrust(follower.preVote, response);
+      return;
+    }
     if (!(state.role instanceof Candidate candidate) || candidate.pre != response.pre()) {
       return;
     }
@@ -107,6 +134,18 @@ final class Elections {
     }
     candidate.votes.putIfAbsent(response.header().from(), response.granted());
     poll(candidate);
+  }
+
+  /** The leader's messages go on arriving, so the election that follows must be forced. */
+  private void countDistrust(Candidate preVote, Message.VoteResponse response) {
+    if (response.pre() && response.granted() && response.header().term() == state.term + 1) {
+      preVote.votes.put(response.header().from(), true);
+      if (preVote.count(true, state.configuration) >= state.configuration.quorum()
+          && mayCampaign()) {
+        state.loseLeader(LeaderLoss.DISTRUST);
+        campaign(false, true);
+      }
+    }
   }
 
   /** Counts the candidate's own vote. Like any other vote, it counts only once it is durable. */
@@ -128,15 +167,19 @@ final class Elections {
     }
     state.role = candidate;
     state.resetTimer();
+    requestVotes(pre, forced);
+    if (pre) {
+      candidate.votes.put(state.self, true);
+      poll(candidate);
+    }
+  }
+
+  private void requestVotes(boolean pre, boolean forced) {
     for (int i = 0; i < state.configuration.voterCount(); i++) {
       long voter = state.configuration.voter(i);
       if (voter != state.self) {
         requestVote(voter, pre, forced);
       }
-    }
-    if (pre) {
-      candidate.votes.put(state.self, true);
-      poll(candidate);
     }
   }
 
@@ -178,8 +221,9 @@ final class Elections {
         && !state.changeUnapplied();
   }
 
-  private boolean hearsFromLeader() {
+  private boolean trustsLeader() {
     return state.leader != 0
+        && !(state.role instanceof Follower follower && follower.distrustTicks > 0)
         && (state.leader == state.self || state.electionElapsed < state.settings.electionTicks());
   }
 

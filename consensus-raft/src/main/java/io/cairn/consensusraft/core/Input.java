@@ -83,8 +83,8 @@ public sealed interface Input {
   /** The process of {@code peer} has probably exited. */
   record Gone(long peer) implements Input {}
 
-  /** Asks a follower to begin an election, although it hears the leader of {@code term}. */
-  record Campaign(long term) implements Input {}
+  /** The messages of the leader of {@code term} arrive, but too late. */
+  record Distrust(long term) implements Input {}
 
   /** A long message of {@code peer} is arriving, and holds up its later ones. */
   record Receiving(long peer) implements Input {}

@@ -5,6 +5,7 @@ package io.cairn.consensusraft.core;
 public enum LeaderLoss {
   SILENCE("nothing has arrived from the leader for an election timeout"),
   EXIT("the leader's process has exited"),
+  DISTRUST("a majority has found the log late; check the network of the former leader"),
   NO_MAJORITY("no majority has responded to this member for an election timeout"),
   TAKE_OVER("this member is taking over from the leader"),
   LATER_TERM("another member has begun a later term");

@@ -112,11 +112,7 @@ public final class RaftCore {
         }
       }
       case Input.Gone gone -> elections.onGone(gone.peer());
-      case Input.Campaign campaign -> {
-        if (campaign.term() == state.term) {
-          elections.onTimeoutNow();
-        }
-      }
+      case Input.Distrust distrust -> elections.onDistrust(distrust.term());
       case Input.Receiving receiving -> receiving(receiving.peer());
       case Input.Paged paged -> {
         if (paged.to() == state.self) {

@@ -15,14 +15,29 @@ sealed interface Role {
 
   /** Follows a leader, or waits for the election timeout. */
   final class Follower implements Role {
+    /** For how many further ticks this member distrusts its leader. */
+    int distrustTicks;
+
+    /**
+     * The pre-vote that this member holds while it goes on following. Giving the leader up would
+     * fail the member's reads, although the other voters may be content.
+     */
+    @Nullable Candidate preVote;
+
     @Override
     public Role copy() {
-      return new Follower();
+      Follower copy = new Follower();
+      copy.distrustTicks = distrustTicks;
+      copy.preVote = preVote == null ? null : preVote.copy();
+      return copy;
     }
 
     @Override
     public void addTo(Fingerprint print) {
-      print.add(1);
+      print.add(1).add(distrustTicks).add(preVote != null);
+      if (preVote != null) {
+        preVote.addTo(print);
+      }
     }
   }
 
@@ -58,7 +73,7 @@ sealed interface Role {
     }
 
     @Override
-    public Role copy() {
+    public Candidate copy() {
       Candidate copy = new Candidate(pre, voteToken);
       copy.votes.putAll(votes);
       copy.isEarly = isEarly;

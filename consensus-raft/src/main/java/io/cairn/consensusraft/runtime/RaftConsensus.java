@@ -401,8 +401,8 @@ public final class RaftConsensus implements Consensus, MetricSource {
   }
 
   @Override
-  public void campaign(long term) {
-    inbox.report(new Input.Campaign(term));
+  public void distrustLeader(long term) {
+    inbox.report(new Input.Distrust(term));
   }
 
   @Override

@@ -82,7 +82,6 @@ final class RaftLoop {
   private final @Nullable CoreObserver observer;
 
   private final EarlyApply earlyApply;
-  private final SlowDiskWatch slowDisk = new SlowDiskWatch();
   private final ReadWaiters reads = new ReadWaiters();
   private final List<Input> inputs = new ArrayList<>();
   private final ProposalBatcher proposalBatcher = new ProposalBatcher();
@@ -252,13 +251,6 @@ final class RaftLoop {
         ticked.add(new Input.ReadsExpired(expired));
       }
       ticked.add(new Input.Tick());
-      if (slowDisk.tick(now, core.applied(), core.handedOut()) && core.successor() != 0) {
-        events.warn(
-            "transferring leadership, because this member's log is much slower than the others';"
-                + " check its disk",
-            field("to", Long.toHexString(core.successor())));
-        ticked.add(new Input.Transfer(core.successor()));
-      }
       inquiry.tick();
       if (inquiry.isOver()) {
         electionTickAdvance.tick(ticked);
@@ -412,7 +404,6 @@ final class RaftLoop {
     // and tryReadIndex takes the read index from the published status.
     notifyStateMachine(statusPublisher.update(effects.role()));
     proposalBatcher.stepped(effects.role(), syncs.overlaps());
-    slowDisk.stepped(effects.role(), core.durableIndex(), time);
     logPipeline.soleMember(core.configuration().members().size() <= 1 && !syncs.overlaps());
     durableOutbox.send(effects.send());
     if (!effects.dropped().isEmpty()) {

@@ -284,17 +284,66 @@ final class RaftCoreTest {
     assertThat(core.role().leader()).isZero();
   }
 
-  @Test
-  void campaignOverridesOnlyTheLeaderThatItNames() {
-    RaftCore core = follower(new HardState(2, 0, 1), entry(1, 1));
-    core.step(
-        List.of(new Input.Receive(new Message.Heartbeat(new Message.Header(2, 1, 2, 0), 1, 0))));
+  /** Returns a follower of member 2 in term 1. */
+  private static RaftCore following() {
+    RaftCore core = follower(new HardState(1, 0, 1), entry(1, 1));
+    core.step(List.of(heartbeat()));
+    return core;
+  }
 
-    assertThat(core.step(List.of(new Input.Campaign(1))).send()).isEmpty();
-    assertThat(core.step(List.of(new Input.Campaign(2))).send())
+  private static Input heartbeat() {
+    return new Input.Receive(new Message.Heartbeat(new Message.Header(2, 1, 1, 0), 1, 0));
+  }
+
+  private static boolean grantsPreVote(RaftCore core, long lastIndex) {
+    var request =
+        new Message.VoteRequest(new Message.Header(3, 1, 2, 0), true, false, lastIndex, 1);
+    return core.step(List.of(new Input.Receive(request))).send().stream()
+        .anyMatch(sent -> sent.message() instanceof Message.VoteResponse vote && vote.granted());
+  }
+
+  @Test
+  void distrustfulFollowerKeepsItsLeaderUntilAMajorityAgrees() {
+    RaftCore core = following();
+    assertThat(core.step(List.of(new Input.Distrust(0))).send()).isEmpty();
+
+    assertThat(core.step(List.of(new Input.Distrust(1))).send())
+        .hasSize(2)
+        .allMatch(sent -> sent.message() instanceof Message.VoteRequest vote && vote.pre());
+    core.step(List.of(heartbeat()));
+    assertThat(core.role().leader()).isEqualTo(2);
+
+    assertThat(core.step(List.of(vote(3, true))).send())
         .hasSize(2)
         .allMatch(sent -> sent.message() instanceof Message.VoteRequest vote && vote.forced());
-    assertThat(core.role().term()).isEqualTo(3);
+    assertThat(core.role().term()).isEqualTo(2);
+    assertThat(core.leaderLoss()).isEqualTo(LeaderLoss.DISTRUST);
+  }
+
+  @Test
+  void distrustfulFollowerGrantsOnlyTheRivalThatPrecedesIt() {
+    RaftCore core = following();
+    assertThat(grantsPreVote(core, 2)).isFalse();
+
+    core.step(List.of(new Input.Distrust(1)));
+
+    assertThat(grantsPreVote(core, 1)).isFalse();
+    assertThat(grantsPreVote(core, 2)).isTrue();
+  }
+
+  @Test
+  void distrustEndsAfterAnElectionTimeout() {
+    RaftCore core = following();
+    core.step(List.of(new Input.Distrust(1)));
+    for (int i = 0; i < 9; i++) {
+      core.step(List.of(new Input.Tick(), heartbeat()));
+    }
+    assertThat(grantsPreVote(core, 2)).isTrue();
+
+    core.step(List.of(new Input.Tick(), heartbeat()));
+
+    assertThat(grantsPreVote(core, 2)).isFalse();
+    assertThat(core.step(List.of(vote(3, true))).send()).isEmpty();
   }
 
   @Test
@@ -302,7 +351,10 @@ final class RaftCoreTest {
     assertThat(lossAfter(Collections.nCopies(20, new Input.Tick()))).isEqualTo(LeaderLoss.SILENCE);
     assertThat(lossAfter(List.of(new Input.Gone(2), from(3, 3, 1, 1, 0))))
         .isEqualTo(LeaderLoss.EXIT);
-    assertThat(lossAfter(List.of(new Input.Campaign(2)))).isEqualTo(LeaderLoss.TAKE_OVER);
+    assertThat(
+            lossAfter(
+                List.of(new Input.Receive(new Message.TimeoutNow(new Message.Header(2, 1, 2, 0))))))
+        .isEqualTo(LeaderLoss.TAKE_OVER);
     assertThat(lossAfter(List.of(new Input.Gone(2), from(2, 2, 1, 1, 0), from(3, 3, 1, 1, 0))))
         .isEqualTo(LeaderLoss.LATER_TERM);
   }

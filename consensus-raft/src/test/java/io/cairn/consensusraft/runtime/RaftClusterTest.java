@@ -38,19 +38,6 @@ final class RaftClusterTest {
     assertThat(cluster.follower().machine().applied()).endsWith(command.text);
   }
 
-  @ParameterizedTest
-  @ValueSource(longs = {50, 60_000})
-  void leaderWithSlowOrHangingDiskHandsOver(long delayMillis) {
-    RaftCluster cluster = new RaftCluster(SEED, 3);
-    Member slow = cluster.leader();
-    Member other = cluster.follower();
-
-    slow.logDelayMillis = delayMillis;
-    write(cluster, other, SlowDiskWatch.SLOW_TICKS + 10);
-
-    assertThat(cluster.leader()).isNotSameAs(slow);
-  }
-
   @Test
   void proposalThatIsLostWithItsConnectionIsRepeatedWhileItsCallerWaits() {
     RaftCluster cluster = new RaftCluster(SEED, 3);
@@ -86,31 +73,6 @@ final class RaftClusterTest {
 
     assertThat(member.machine().applied()).contains(released.text).doesNotContain(expired.text);
     assertThat(expired.dropped).isEqualTo(DropReason.NO_LEADER);
-  }
-
-  @Test
-  void leaderStaysIfAllDisksAreSlowOrItsOwnRecovers() {
-    RaftCluster cluster = new RaftCluster(SEED, 3);
-    Member leader = cluster.leader();
-    long term = leader.term();
-
-    for (int i = 0; i < 3; i++) {
-      leader.logDelayMillis = 50;
-      write(cluster, leader, SlowDiskWatch.SLOW_TICKS / 2);
-      leader.logDelayMillis = 0;
-      write(cluster, leader, 2);
-    }
-    cluster.members.values().forEach(member -> member.logDelayMillis = 50);
-    write(cluster, leader, 2 * SlowDiskWatch.SLOW_TICKS);
-
-    assertThat(cluster.leader().term()).isEqualTo(term);
-  }
-
-  private static void write(RaftCluster cluster, Member through, int ticks) {
-    for (int i = 0; i < ticks; i++) {
-      var _ = through.propose();
-      cluster.world.passMillis(RaftCluster.HEARTBEAT_MILLIS);
-    }
   }
 
   @Test

@@ -1,182 +1,116 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.availability;
 
-import static io.cairn.kernel.availability.Symptoms.DOUBT;
-import static io.cairn.kernel.availability.Symptoms.ELECTION;
-import static io.cairn.kernel.availability.Symptoms.LASTING;
-import static io.cairn.kernel.availability.Symptoms.PROMPT;
+import static io.cairn.kernel.availability.Ticks.DOUBT;
+import static io.cairn.kernel.availability.Ticks.ELECTION;
+import static io.cairn.kernel.availability.Ticks.LASTING;
+import static io.cairn.kernel.availability.Ticks.PROMPT;
 
 import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.PeerRequest;
-import io.cairn.kernel.peer.PeerResponse;
 import io.cairn.kernel.peer.PeerResponse.Serving;
+import io.cairn.kernel.request.ServiceContext;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.environment.OnLane;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /** Asks the other voters whether they serve, while this member doubts that it does. */
 @OnLane("availability")
 final class PeerReports {
-  /** A tick so long ago that nothing is recent. */
-  private static final long NEVER = Integer.MIN_VALUE;
+  /** Stands for the response of a release before R6, which shows only that it can be reached. */
+  private static final Serving UNKNOWN = new Serving(false, false, false, 0);
 
-  private record Request(long tick, CompletableFuture<PeerResponse> response) {}
-
-  private static final class Peer {
-    final List<Request> pending = new ArrayList<>();
-    @Nullable PeerResponse report;
-    long askedAt = NEVER;
-    long heardAt = NEVER;
-  }
+  /** A voter's latest response, with the ticks of the request and of its arrival. */
+  private record Report(Serving content, long askedAt, long heardAt) {}
 
   private final PeerCalls calls;
+  private final Executor lane;
   private final long self;
   private final long timeoutNanos;
-  private final Map<Long, Peer> peers = new TreeMap<>();
+  private final Map<Long, Report> reports = new TreeMap<>();
 
   private List<Long> voters = List.of();
   private long now;
-  private long serving;
-  private long asked;
-  private long quick;
-  private long slow;
+  private long servingTicks;
 
-  PeerReports(PeerCalls calls, long self, long timeoutNanos) {
+  PeerReports(ServiceContext context, PeerCalls calls, Executor lane) {
     this.calls = calls;
-    this.self = self;
-    this.timeoutNanos = timeoutNanos;
+    this.lane = lane;
+    this.self = context.memberStatus().memberId();
+    this.timeoutNanos = Ticks.toNanos(2 * LASTING, context);
   }
 
-  Symptoms.Peers tick(List<Long> currentVoters, boolean asks) {
-    now++;
+  /** Requests overlap, so reports keep arriving on a slow link, and cease on a broken one. */
+  void tick(List<Long> currentVoters, boolean asks) {
+    long askedAt = ++now;
     voters = currentVoters;
-    peers.keySet().retainAll(voters);
+    reports.keySet().retainAll(voters);
+    servingTicks = findServing() != 0 ? servingTicks + 1 : 0;
     for (long voter : voters) {
-      if (voter != self) {
-        poll(voter, asks);
+      if (asks && voter != self) {
+        calls
+            .ask(voter, new PeerRequest.Serving(), timeoutNanos)
+            .thenApply(response -> response instanceof Serving content ? content : UNKNOWN)
+            .thenAcceptAsync(said -> reports.put(voter, new Report(said, askedAt, now)), lane);
       }
     }
-    boolean isQuick = isMajority(peer -> now - peer.askedAt <= PROMPT);
-    asked = asks ? asked + 1 : 0;
-    quick = isQuick ? quick + 1 : 0;
-    slow = asks && !isQuick ? slow + 1 : 0;
-    serving = findServing() != 0 ? serving + 1 : 0;
-    return new Symptoms.Peers(isMajority(this::isFresh), serving);
   }
 
-  /** Whether a majority has responded promptly for a while. */
-  boolean isWellConnected() {
-    return quick >= ELECTION;
+  /** For how long some voter has served promptly. */
+  long servingTicks() {
+    return servingTicks;
   }
 
-  /** For how long no majority has responded promptly. */
-  long slowTicks() {
-    return slow;
+  /** Whether no voter serves, and those that respond in time are no majority with this member. */
+  boolean isAlone() {
+    return servingTicks == 0 && !isMajority(this::isFresh);
   }
 
-  /**
-   * Returns the voters that wait for {@code leader}, in ascending order. The list is empty unless
-   * they are a majority, and reach each other much sooner than the leader.
-   */
-  List<Long> listHeldUpBy(long leader) {
-    Peer slowest = peers.get(leader);
-    if (slowest == null || now - slowest.askedAt <= PROMPT || !isWellConnected()) {
-      return List.of();
-    }
-    List<Long> waiting =
-        voters.stream().filter(voter -> voter == self || waits(voter)).sorted().toList();
-    return waiting.size() > voters.size() / 2 ? waiting : List.of();
+  boolean isMajorityPrompt() {
+    return isMajority(report -> now - report.askedAt <= PROMPT);
   }
 
-  private boolean waits(long voter) {
-    Peer peer = peers.get(voter);
-    return peer != null
-        && now - peer.askedAt <= PROMPT
-        && reports(peer, PROMPT, report -> report.isWellConnected() && !report.isPrompt());
+  /** Returns a voter that serves promptly, or else one that offers to lead, or 0. */
+  long findSuccessor() {
+    long serving = findServing();
+    return serving != 0 ? serving : find(report -> isNew(report) && report.content.offersToLead());
   }
 
-  /**
-   * Returns a voter that serves promptly, or 0. A release before R6 shows only that it can be
-   * reached, so it counts once this member's doubt has outlasted an election.
-   */
-  long findServing() {
-    return find(peer ->
-        isFresh(peer)
-            && (peer.report instanceof Serving report ? report.isPrompt() : asked >= LASTING));
-  }
-
-  /** Returns the voter that has made such a report last, however slowly it arrived, or 0. */
-  long findReporting(Predicate<Serving> content) {
-    return find(peer -> reports(peer, LASTING, content));
-  }
-
-  /**
-   * Whether the reports of the last ticks show that a renewal would succeed. They take the same
-   * connections as a renewal and its confirmation.
-   */
+  /** Whether a renewal would succeed. It takes the same connections as these reports. */
   boolean showRenewals(Leadership leadership) {
-    if (leadership.self()) {
-      return isMajority(
-          peer -> reports(peer, DOUBT, report -> report.vouchedTerm() == leadership.term()));
-    }
-    long leader = find(peer -> reports(peer, DOUBT, Serving::renews));
-    return leader != 0 && (leadership.leader() == 0 || leadership.leader() == leader);
+    Report leader = reports.get(leadership.leader());
+    return leadership.self()
+        ? isMajority(report -> isNew(report) && report.content.vouchedTerm() == leadership.term())
+        : leader != null && isNew(leader) && leader.content.renews();
   }
 
-  private boolean reports(Peer peer, int ticks, Predicate<Serving> content) {
-    return now - peer.heardAt < ticks
-        && peer.report instanceof Serving report
-        && content.test(report);
+  private long findServing() {
+    return find(report -> isFresh(report) && report.content.isPrompt());
   }
 
-  private boolean isFresh(Peer peer) {
-    return now - peer.heardAt < ELECTION && peer.heardAt - peer.askedAt <= ELECTION;
+  /** Whether the report has just arrived, however long it took. */
+  private boolean isNew(Report report) {
+    return now - report.heardAt <= DOUBT;
   }
 
-  private long find(Predicate<Peer> condition) {
-    long found = 0;
-    long newest = NEVER;
-    for (Map.Entry<Long, Peer> peer : peers.entrySet()) {
-      if (peer.getValue().heardAt > newest && condition.test(peer.getValue())) {
-        found = peer.getKey();
-        newest = peer.getValue().heardAt;
-      }
-    }
-    return found;
+  private boolean isFresh(Report report) {
+    return now - report.askedAt <= ELECTION;
   }
 
-  private boolean isMajority(Predicate<Peer> condition) {
-    int count = voters.contains(self) ? 1 : 0;
-    for (Peer peer : peers.values()) {
-      count += condition.test(peer) ? 1 : 0;
-    }
-    return count > voters.size() / 2;
+  private long find(Predicate<Report> condition) {
+    return matching(condition).findFirst().orElse(0L);
   }
 
-  /** Repeats a request that may be lost, but still takes its response. */
-  private void poll(long voter, boolean asks) {
-    Peer peer = peers.computeIfAbsent(voter, _ -> new Peer());
-    for (Request request : peer.pending) {
-      if (request.response.state() == Future.State.SUCCESS) {
-        peer.report = request.response.resultNow();
-        peer.askedAt = request.tick;
-        peer.heardAt = now;
-      }
-    }
-    peer.pending.removeIf(
-        request -> request.tick <= peer.askedAt || request.response.isCompletedExceptionally());
-    if (asks && (peer.pending.isEmpty() || now - peer.pending.getLast().tick >= ELECTION)) {
-      peer.pending.add(
-          new Request(
-              now,
-              calls.ask(voter, new PeerRequest.Serving(), timeoutNanos).toCompletableFuture()));
-    }
+  private boolean isMajority(Predicate<Report> condition) {
+    return matching(condition).count() + (voters.contains(self) ? 1 : 0) > voters.size() / 2;
+  }
+
+  private Stream<Long> matching(Predicate<Report> condition) {
+    return reports.keySet().stream().filter(voter -> condition.test(reports.get(voter)));
   }
 }

@@ -1,65 +1,165 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.availability;
 
+import static io.cairn.kernel.availability.Ticks.DOUBT;
+import static io.cairn.kernel.availability.Ticks.ELECTION;
+import static io.cairn.kernel.availability.Ticks.LASTING;
+import static io.cairn.kernel.availability.Ticks.PROMPT;
+
+import io.cairn.kernel.peer.PeerCalls;
+import io.cairn.kernel.peer.PeerRequest;
 import io.cairn.kernel.request.Availability;
-import io.cairn.kernel.request.Availability.Obstacle;
+import io.cairn.kernel.request.Availability.State;
+import io.cairn.kernel.request.ServiceContext;
+import io.cairn.spi.consensus.Consensus;
+import io.cairn.spi.consensus.ConsensusStatus;
+import io.cairn.spi.consensus.Leadership;
+import io.cairn.spi.environment.OnLane;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What a member knows about its ability to serve, and the decision that follows. All durations are
- * in ticks, so a pause of the process is not taken for a fault.
- *
- * @param waited the age of the member's own pending linearizable read
- * @param lag that age, or the duration of the last read if that is longer
- * @param idle since the state machine has done any work
- * @param unlogged since the log has stored an entry, while applied ones wait for it
- * @param unreached for how long a renewal would be overdue
- * @param leaderless since the member has known a leader
+ * Measures how the log gets through this member: over its links, to its disk, and into its state
+ * machine. A linearizable read needs the first and the last, so a healthy member only reads, once
+ * per election timeout. A slow read starts the other trials.
  */
-record Symptoms(
-    long waited, long lag, long idle, long unlogged, long unreached, long leaderless, Peers peers) {
-  /** The ticks in an election timeout. */
-  static final int ELECTION = 10;
+@OnLane("availability")
+final class Symptoms {
+  private final ServiceContext context;
+  private final PeerCalls calls;
+  private final LongSupplier work;
+  private final LongSupplier loggedIndex;
 
-  /** A read is prompt if it takes no longer. The gap to {@link #ELECTION} prevents flapping. */
-  static final int PROMPT = 4;
+  private final Trial read;
 
-  /** A delay after which the peers are asked, so that their reports arrive before they matter. */
-  static final int DOUBT = 2;
+  /** A round trip to the leader, or from it to a majority, behind all entries in flight. */
+  private final Trial roundTrip = new Trial(this::beginRoundTrip);
 
-  /** A duration that an ordinary election or a burst of load does not reach. */
-  static final int LASTING = 3 * ELECTION;
+  private final Lag disk = new Lag();
 
-  /**
-   * The reports of the other voters.
-   *
-   * @param isMajority whether those that respond form a majority with this member
-   * @param serving for how long one of them has served promptly
-   */
-  record Peers(boolean isMajority, long serving) {}
+  /** Since the state machine has done any work, even on a command that it has not finished. */
+  private final Lag idle = new Lag();
 
-  Availability decide(Availability before) {
-    Obstacle obstacle = obstacle(before);
-    boolean renews = obstacle == Obstacle.NONE || unreached <= PROMPT;
-    return new Availability(obstacle, leaderless >= LASTING, renews);
+  /** Since the state machine has finished a command, while committed ones wait. */
+  private final Lag unapplied = new Lag();
+
+  private long leaderlessTicks;
+  private long unrenewableTicks;
+
+  Symptoms(ServiceContext context, PeerCalls calls, LongSupplier work, LongSupplier loggedIndex) {
+    this.context = context;
+    this.calls = calls;
+    this.work = work;
+    this.loggedIndex = loggedIndex;
+    this.read = new Trial(context.barrier()::pass);
   }
 
-  /** If a majority responds and is no better off, as during an election, waiting is best. */
-  private Obstacle obstacle(Availability before) {
-    boolean isBlocked = Math.min(waited, Math.max(idle, unreached)) >= ELECTION;
+  /** Takes the measurements that need no message. */
+  void observe(ConsensusStatus status) {
+    long applied = context.statePublisher().state().appliedIndex();
+    long done = applied + work.getAsLong();
+    idle.tick(done + 1, done);
+    unapplied.tick(Math.min(applied + 1, status.committedIndex()), applied);
+    disk.tick(applied, loggedIndex.getAsLong());
+    leaderlessTicks = status.leadership().leader() == 0 ? leaderlessTicks + 1 : 0;
+  }
+
+  /**
+   * Runs the trials.
+   *
+   * @param peersShowRenewals whether the kernel's connections, which carry no entries, work
+   */
+  void probe(boolean isUrgent, boolean peersShowRenewals) {
+    read.tick(isUrgent || isWaiting());
+    roundTrip.tick(isUrgent || doubtsLinks());
+    unrenewableTicks = roundTrip.waited() == 0 || peersShowRenewals ? 0 : unrenewableTicks + 1;
+  }
+
+  /** Whether the member waits for a leader or for its state machine. */
+  boolean isWaiting() {
+    return leaderlessTicks > 0 || unapplied.waited() > 0;
+  }
+
+  /** Such a member is healthy, and its peers have the same command to apply. */
+  boolean isInLongCommand() {
+    return unapplied.waited() > 0 && idle.waited() < Math.min(unapplied.waited(), ELECTION);
+  }
+
+  boolean isInDoubt() {
+    return doubtsLinks() || read.lag() > PROMPT || disk.ticks() >= DOUBT;
+  }
+
+  boolean servesPromptly() {
+    return read.isPrompt() && disk.ticks() <= PROMPT;
+  }
+
+  /** Whether the disk and the state machine keep up with the entries that arrive. */
+  boolean keepsUp() {
+    return Math.max(unapplied.waited(), disk.ticks()) <= PROMPT;
+  }
+
+  /**
+   * Decides what the member can serve. If a majority responds and is no better off, as during an
+   * election, waiting is best.
+   */
+  Availability decide(Availability before, PeerReports peers, boolean mayRedirect) {
+    boolean lacksLeader = leaderlessTicks >= LASTING;
+    if (!mayRedirect) {
+      return new Availability(State.SERVING, lacksLeader, true);
+    }
     // An election among the others briefly slows them, which is no reason to take clients back.
-    boolean hasAlternative = peers.serving >= PROMPT || before.divertsRequests();
-    if (isBlocked && !peers.isMajority && peers.serving == 0) {
-      return Obstacle.ISOLATED;
+    boolean hasAlternative = peers.servingTicks() >= PROMPT || before.divertsRequests();
+    boolean makesNoProgress = Math.max(idle.waited(), unrenewableTicks) >= ELECTION;
+    boolean isBlocked = read.waited() >= ELECTION && makesNoProgress;
+    // A leader sends its clients away before it hands over, because the new term needs its disk.
+    boolean isDiskLate = disk.ticks() >= LASTING / 2;
+    long ticksBehindPeer = Math.min(read.lag(), peers.servingTicks());
+    boolean lags = ticksBehindPeer > (before.divertsRequests() ? PROMPT : LASTING);
+    boolean renewsPromptly = unrenewableTicks <= PROMPT;
+    if (isBlocked && (hasAlternative || peers.isAlone())) {
+      return new Availability(State.UNAVAILABLE, lacksLeader, renewsPromptly);
     }
-    if (isBlocked && hasAlternative) {
-      return Obstacle.STUCK;
+    if (lags || (isDiskLate && hasAlternative)) {
+      return new Availability(State.BEHIND, lacksLeader, renewsPromptly);
     }
-    if (unlogged >= LASTING / 2 && hasAlternative) {
-      return Obstacle.STALLED_DISK;
+    // With a shared log, reads work although the leader is out of reach.
+    boolean failsOnlyRenewals = unrenewableTicks >= ELECTION && read.waited() <= PROMPT;
+    return new Availability(State.SERVING, lacksLeader, !failsOnlyRenewals);
+  }
+
+  /** Whether reads wait for their confirmation long enough to try another way. */
+  boolean readsSlowly() {
+    return read.lag() > DOUBT;
+  }
+
+  /**
+   * Says why the log takes an election timeout to get through the leader, if it does. A follower's
+   * own disk and state machine say nothing about that.
+   */
+  @Nullable String findLateness(boolean leads) {
+    if (leads && disk.ticks() >= ELECTION) {
+      return "its disk is slow";
     }
-    if (Math.min(lag, peers.serving) > (before.divertsRequests() ? PROMPT : LASTING)) {
-      return Obstacle.LAGGING;
+    if (leads && Math.min(unapplied.waited(), idle.waited()) >= ELECTION) {
+      return "it has stopped applying changes; check its disk";
     }
-    return unreached >= ELECTION && waited <= PROMPT ? Obstacle.UNREACHABLE_LEADER : Obstacle.NONE;
+    return roundTrip.lag() >= ELECTION ? "its links are slow, or its processors are busy" : null;
+  }
+
+  private boolean doubtsLinks() {
+    return read.waited() >= DOUBT || roundTrip.lag() > PROMPT;
+  }
+
+  /** With a shared log, a read index does not show that a running leader can be reached. */
+  private CompletableFuture<?> beginRoundTrip() {
+    Consensus consensus = context.consensus();
+    Leadership leadership = consensus.status().leadership();
+    long leader = consensus.needsMajority() || leadership.self() ? 0 : leadership.leader();
+    if (leader != 0 && consensus.silentNanos(leader) <= Ticks.toNanos(PROMPT, context)) {
+      long timeoutNanos = Ticks.toNanos(ELECTION, context);
+      return calls.ask(leader, new PeerRequest.Soundness(), timeoutNanos).toCompletableFuture();
+    }
+    return doubtsLinks() ? consensus.readIndex().toCompletableFuture() : CompletableFuture.allOf();
   }
 }

@@ -13,7 +13,7 @@ final class Trial {
   private @Nullable CompletableFuture<?> attempt;
   private long waited;
   private long took;
-  private long sinceSuccess = Symptoms.ELECTION;
+  private long sinceSuccess = Ticks.ELECTION;
 
   Trial(Supplier<CompletableFuture<?>> operation) {
     this.operation = operation;
@@ -35,7 +35,7 @@ final class Trial {
         sinceSuccess = 0;
       }
     }
-    if (attempt == null && (isUrgent || sinceSuccess + 1 >= Symptoms.ELECTION)) {
+    if (attempt == null && (isUrgent || sinceSuccess + 1 >= Ticks.ELECTION)) {
       attempt = operation.get();
     }
   }
@@ -50,6 +50,6 @@ final class Trial {
 
   /** Whether the operation has just succeeded, and quickly. */
   boolean isPrompt() {
-    return Math.max(took, sinceSuccess) <= Symptoms.PROMPT;
+    return Math.max(took, sinceSuccess) <= Ticks.PROMPT;
   }
 }

@@ -225,16 +225,13 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
             ? new Caller(
                 caller.token(), caller.certificateName(), false, caller.viaGateway(), caller.call())
             : caller;
-    Reason refusal =
-        memberStatus.rejectionOfStream(
-            caller,
-            memberStatus.rejectionFor(hasReportedLeader() ? withoutLeaderRequirement : caller));
+    Reason refusal = memberStatus.rejectionOfStream(caller, memberStatus.rejectionFor(caller));
     if (refusal != null) {
       throw new StoreException(refusal);
     }
     Runnable endIfUnavailable =
         () -> {
-          if (memberStatus.availability().lacksLeaderFor(caller) && !hasReportedLeader()) {
+          if (memberStatus.availability().lacksLeaderFor(caller)) {
             end.accept(new Reason.NoLeader());
           } else if (memberStatus.availability().divertsRenewalsOf(caller)) {
             end.accept(Availability.USE_ANOTHER_MEMBER);
@@ -253,10 +250,6 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
         streams.remove(endIfUnavailable);
       }
     };
-  }
-
-  private boolean hasReportedLeader() {
-    return memberStatus.availability().reportedLeader() != 0;
   }
 
   @Override

@@ -135,10 +135,7 @@ public final class LeaderForwarder {
       return;
     }
 
-    long leader =
-        leadership.leader() != 0
-            ? leadership.leader()
-            : context.memberStatus().availability().reportedLeader();
+    long leader = leadership.leader();
     if (leader == 0 || leadership.self()) {
       again.run();
       return;

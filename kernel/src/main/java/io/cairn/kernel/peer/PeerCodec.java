@@ -129,10 +129,10 @@ final class PeerCodec {
       case PeerResponse.Sound() -> message(SOUNDNESS);
       case PeerResponse.Serving(
               boolean isPrompt,
-              boolean isWellConnected,
+              boolean offersToLead,
               boolean renews,
               long term) ->
-          message(SERVING, isPrompt ? 1 : 0, isWellConnected ? 1 : 0, renews ? 1 : 0, term);
+          message(SERVING, isPrompt ? 1 : 0, offersToLead ? 1 : 0, renews ? 1 : 0, term);
       case PeerResponse.NotNow() -> message(NOT_NOW);
     };
   }

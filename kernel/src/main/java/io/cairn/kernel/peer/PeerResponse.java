@@ -56,11 +56,11 @@ public sealed interface PeerResponse {
    * The response to {@link PeerRequest.Serving}. R6 sends only the first field.
    *
    * @param isPrompt whether the member's linearizable reads are quick
-   * @param isWellConnected whether a majority responds to the member quickly
+   * @param offersToLead whether the member keeps up, and a majority responds to it quickly
    * @param renews whether the member leads, and can renew leases
    * @param vouchedTerm as consensus reported it after the request had arrived
    */
-  record Serving(boolean isPrompt, boolean isWellConnected, boolean renews, long vouchedTerm)
+  record Serving(boolean isPrompt, boolean offersToLead, boolean renews, long vouchedTerm)
       implements PeerResponse {}
 
   /** The response to {@link PeerRequest.Inspect}. */

@@ -13,49 +13,31 @@ import org.jspecify.annotations.Nullable;
  * @param lacksLeader whether the member has known no leader for longer than an ordinary election
  *     takes
  * @param renews whether renewals can reach the leader, which they may from a member that is stuck
- * @param reportedLeader a member that says that it leads, while consensus knows no leader; or 0
  */
-public record Availability(
-    Obstacle obstacle, boolean lacksLeader, boolean renews, long reportedLeader) {
-  public static final Availability FULL = new Availability(Obstacle.NONE, false, true);
+public record Availability(State state, boolean lacksLeader, boolean renews) {
+  public static final Availability FULL = new Availability(State.SERVING, false, true);
 
   /** The end of a stream after which its client opens another, unnoticed by the application. */
   public static final Reason USE_ANOTHER_MEMBER =
       new Reason.Refused(Refusal.UNAVAILABLE, "this member cannot serve; use another member");
 
-  /** Why clients are better off on another member. */
-  public enum Obstacle {
-    NONE,
-    /** Renewals do not reach a leader that can confirm them. */
-    UNREACHABLE_LEADER,
-    /** The member completes its requests, but much later than another. */
-    LAGGING,
-    /** The member still serves from memory, but will stop if its disk does not return. */
-    STALLED_DISK,
-    /** Linearizable reads make no progress here, but succeed on another member. */
-    STUCK,
-    /** Linearizable reads make no progress, and no majority responds. */
-    ISOLATED
-  }
-
-  /** Describes a member to which no leader has been reported. */
-  public Availability(Obstacle obstacle, boolean lacksLeader, boolean renews) {
-    this(obstacle, lacksLeader, renews, 0);
-  }
-
-  /** Returns a copy with another {@link #reportedLeader}. */
-  public Availability withReportedLeader(long member) {
-    return new Availability(obstacle, lacksLeader, renews, member);
+  /** The package {@code availability} has the table of causes and effects. */
+  public enum State {
+    SERVING,
+    /** The member completes its requests, but another is much better off. */
+    BEHIND,
+    /** Linearizable reads and writes make no progress here. */
+    UNAVAILABLE
   }
 
   /** Whether linearizable reads and writes can succeed on this member. */
   public boolean isServing() {
-    return obstacle != Obstacle.ISOLATED && obstacle != Obstacle.STUCK;
+    return state != State.UNAVAILABLE;
   }
 
   /** Whether new requests should go to another member. */
   public boolean divertsRequests() {
-    return obstacle != Obstacle.NONE && obstacle != Obstacle.UNREACHABLE_LEADER;
+    return state != State.SERVING;
   }
 
   /**

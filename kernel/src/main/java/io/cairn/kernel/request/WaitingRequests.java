@@ -120,11 +120,8 @@ public final class WaitingRequests {
 
     @Nullable Reason reasonToFail(Availability availability) {
       return switch (kind) {
-        // A lagging member will complete the read, and a repeated one would begin to wait anew.
-        case READ ->
-            availability.obstacle() == Availability.Obstacle.LAGGING
-                ? null
-                : availability.refusalOfRequest(caller);
+        // A member that is behind will complete the read, and a repeated one would wait anew.
+        case READ -> availability.isServing() ? null : availability.refusalOfRequest(caller);
         case RENEWAL ->
             availability.divertsRenewalsOf(caller) ? Availability.USE_ANOTHER_MEMBER : null;
         // The write may still be applied. Only consensus knows whether it can be recalled.

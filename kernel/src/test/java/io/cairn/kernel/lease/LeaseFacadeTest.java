@@ -517,13 +517,13 @@ final class LeaseFacadeTest {
       assertThat(ends).isEmpty();
 
       world.follow(5, 0);
-      world.memberStatus.availability(new Availability(Availability.Obstacle.NONE, true, false));
+      world.memberStatus.availability(new Availability(Availability.State.SERVING, true, false));
       world.time.passMillis(1);
 
       assertThat(ends).containsOnly(new Reason.NoLeader());
     }
     ends.clear();
-    world.memberStatus.availability(new Availability(Availability.Obstacle.ISOLATED, true, false));
+    world.memberStatus.availability(new Availability(Availability.State.UNAVAILABLE, true, false));
     world.time.passMillis(5_000);
     assertThat(ends).as("after it was closed").isEmpty();
   }
@@ -550,7 +550,7 @@ final class LeaseFacadeTest {
     try (var renewals =
         world.leases.open(new Caller(null, null, false, false, new MobileCall()), ends::add)) {
       world.memberStatus.availability(
-          new Availability(Availability.Obstacle.ISOLATED, false, false));
+          new Availability(Availability.State.UNAVAILABLE, false, false));
       world.time.passMillis(1);
 
       assertThat(ends).containsExactly(Availability.USE_ANOTHER_MEMBER);

@@ -76,11 +76,11 @@ final class LeaseWorld implements Proposer, Consensus {
   boolean appliesAtOnce = true;
   private long grants;
   boolean confirmsLeadership = true;
-  boolean delaysReadIndex;
+  long readIndexMillis;
   long committedAhead;
   Configuration configuration = Configuration.EMPTY;
   final List<Long> successors = new ArrayList<>();
-  final List<Long> campaigns = new ArrayList<>();
+  final List<Long> distrusted = new ArrayList<>();
 
   /** A member without a network. */
   LeaseWorld() {
@@ -305,8 +305,11 @@ final class LeaseWorld implements Proposer, Consensus {
 
   @Override
   public CompletionStage<Long> readIndex() {
-    if (delaysReadIndex) {
-      return new CompletableFuture<>();
+    if (readIndexMillis > 0) {
+      CompletableFuture<Long> late = new CompletableFuture<>();
+      long index = status().committedIndex();
+      time.after(readIndexMillis * 1_000_000, context.background(), () -> late.complete(index));
+      return late;
     }
     return confirmsLeadership
         ? CompletableFuture.completedFuture(status().committedIndex())
@@ -331,8 +334,8 @@ final class LeaseWorld implements Proposer, Consensus {
   }
 
   @Override
-  public void campaign(long term) {
-    campaigns.add(term);
+  public void distrustLeader(long term) {
+    distrusted.add(term);
   }
 
   @Override

@@ -100,7 +100,7 @@ final class ResumptionTest {
 
     assertThat(watch(BUSY).takeAll()).isEmpty();
 
-    world.memberStatus.availability(new Availability(Availability.Obstacle.ISOLATED, true, false));
+    world.memberStatus.availability(new Availability(Availability.State.UNAVAILABLE, true, false));
     assertThatThrownBy(() -> watch(BUSY)).isInstanceOf(StoreException.class);
   }
 
@@ -110,7 +110,7 @@ final class ResumptionTest {
     fallSick(1);
     assertThat(client.takeAll()).isEmpty();
 
-    world.memberStatus.availability(new Availability(Availability.Obstacle.ISOLATED, true, false));
+    world.memberStatus.availability(new Availability(Availability.State.UNAVAILABLE, true, false));
     world.time.run();
 
     assertThatThrownBy(client::takeAll)
@@ -128,7 +128,7 @@ final class ResumptionTest {
   }
 
   private void fallSick(long recentRevision) {
-    world.memberStatus.availability(new Availability(Availability.Obstacle.ISOLATED, false, false));
+    world.memberStatus.availability(new Availability(Availability.State.UNAVAILABLE, false, false));
     world.memberStatus.moveWatches(recentRevision);
     world.time.passMillis(1);
   }

@@ -111,7 +111,7 @@ final class WatchRightsTest {
     world
         .kernel()
         .memberStatus()
-        .availability(new Availability(Availability.Obstacle.ISOLATED, false, false));
+        .availability(new Availability(Availability.State.UNAVAILABLE, false, false));
     world.kernel().memberStatus().moveWatches(1);
 
     assertThat(ann.heard()).isEmpty();
@@ -123,7 +123,7 @@ final class WatchRightsTest {
     world
         .kernel()
         .memberStatus()
-        .availability(new Availability(Availability.Obstacle.ISOLATED, false, false));
+        .availability(new Availability(Availability.State.UNAVAILABLE, false, false));
 
     var login =
         world

@@ -31,7 +31,7 @@ final class WatchStreamEndTest {
     world.time.passMillis(2_000);
     assertThat(strict.isAwake()).isFalse();
 
-    world.memberStatus.availability(new Availability(Availability.Obstacle.NONE, true, false));
+    world.memberStatus.availability(new Availability(Availability.State.SERVING, true, false));
     world.time.passMillis(1);
 
     assertThatThrownBy(strict::take)

@@ -165,6 +165,11 @@ public final class ClusterInvariants {
     }
   }
 
+  /** The number of terms that have had a leader. */
+  public int countLedTerms() {
+    return leaders.size();
+  }
+
   /**
    * Checks that a member's published state depends only on the entries that the member has applied.
    */

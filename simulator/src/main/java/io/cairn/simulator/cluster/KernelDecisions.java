@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.simulator.cluster;
 
+import static io.cairn.simulator.cluster.LeadershipRule.READ_BY_INDEX;
+import static io.cairn.simulator.cluster.LeadershipRule.READ_BY_POLL;
+import static io.cairn.simulator.cluster.LeadershipRule.RENEWAL_BY_INDEX;
+import static io.cairn.simulator.cluster.LeadershipRule.RENEWAL_BY_POLL;
+import static io.cairn.simulator.cluster.LeadershipRule.RENEWAL_BY_SENDER;
+
 import io.cairn.simulator.history.Call;
+import io.cairn.spi.consensus.ConsensusStatus;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.LeaseService;
 import io.cairn.spi.store.TxnRequest;
@@ -31,6 +38,10 @@ public final class KernelDecisions {
   /** For each term and member, the time at which the member last vouched for the term. */
   private final Map<Long, Map<Long, Long>> vouched = new TreeMap<>();
 
+  /** Like {@link #confirmed}, but without what members have vouched for. */
+  private final Map<Long, Long> confirmedByIndex = new TreeMap<>();
+
+  private long lessorConfirmedByIndex;
   private long moments;
 
   KernelDecisions(SimulatedCluster cluster) {
@@ -53,6 +64,12 @@ public final class KernelDecisions {
    *     ever since that request
    */
   void confirmed(SimulatedMember member, long askedAt, boolean isLessor) {
+    confirmedByIndex.merge(member.id(), askedAt, Math::max);
+    lessorConfirmedByIndex = Math.max(lessorConfirmedByIndex, isLessor ? askedAt : 0);
+    note(member, askedAt, isLessor);
+  }
+
+  private void note(SimulatedMember member, long askedAt, boolean isLessor) {
     confirmed.merge(member.id(), askedAt, Math::max);
     if (isLessor) {
       lessorConfirmed = Math.max(lessorConfirmed, askedAt);
@@ -69,12 +86,13 @@ public final class KernelDecisions {
               .mapToLong(voter -> times.getOrDefault(voter, 0L))
               .sorted()
               .toArray();
-      confirmed(member, sorted[(sorted.length - 1) / 2], true);
+      note(member, sorted[(sorted.length - 1) / 2], true);
     }
   }
 
   /** Checks a member's response to a call. The member received the call at {@code calledAt}. */
   public void answers(SimulatedMember member, Call call, long calledAt, Object response) {
+    count(member, call, calledAt, response);
     if (needsReadIndex(call) && confirmed.getOrDefault(member.id(), 0L) < calledAt) {
       cluster.found(
           new InvariantFailure(
@@ -90,6 +108,23 @@ public final class KernelDecisions {
                   + " responds to "
                   + kept
                   + ", but no leader that tracks lease deadlines was confirmed after the call"));
+    }
+  }
+
+  /** With up to three voters, a follower's renewal needs no poll. */
+  private void count(SimulatedMember member, Call call, long calledAt, Object response) {
+    if (needsReadIndex(call)) {
+      boolean hasIndex = confirmedByIndex.getOrDefault(member.id(), 0L) >= calledAt;
+      cluster.reached().count((hasIndex ? READ_BY_INDEX : READ_BY_POLL).text());
+    } else if (response instanceof LeaseService.KeptAlive kept && kept.ttlSeconds() > 0) {
+      ConsensusStatus status = member.status();
+      LeadershipRule vouching =
+          status.leadership().self() || status.configuration().voters().size() > 3
+              ? RENEWAL_BY_POLL
+              : RENEWAL_BY_SENDER;
+      cluster
+          .reached()
+          .count((lessorConfirmedByIndex >= calledAt ? RENEWAL_BY_INDEX : vouching).text());
     }
   }
 

@@ -23,6 +23,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -41,6 +42,7 @@ public final class LogInvariants {
 
   private final EventQueue queue;
   private final RaftDecisions decisions;
+  private final BiConsumer<RaftCore, Effects> afterStep;
   // This map is never iterated, so its order does not matter.
   private final Map<Place, Known> entries = new HashMap<>();
   private final Map<Long, Watched> members = new TreeMap<>();
@@ -49,9 +51,11 @@ public final class LogInvariants {
   /** The term of the leader that committed each entry. */
   private final List<Long> committedIn = new ArrayList<>(List.of(0L));
 
-  LogInvariants(EventQueue queue, RaftDecisions decisions) {
+  LogInvariants(
+      EventQueue queue, RaftDecisions decisions, BiConsumer<RaftCore, Effects> afterStep) {
     this.queue = queue;
     this.decisions = decisions;
+    this.afterStep = afterStep;
   }
 
   private static void check(boolean holds, String invariant, Supplier<String> what) {
@@ -232,6 +236,7 @@ public final class LogInvariants {
     @Override
     public void stepped(RaftCore core, Effects effects) {
       decisions.stepped(core, effects);
+      afterStep.accept(core, effects);
       configuration = core.configuration();
       RoleView role = effects.role();
       boolean led = leadsInTerm == role.term();

@@ -154,8 +154,9 @@ final class ObservedConsensus implements Consensus {
   }
 
   @Override
-  public void campaign(long term) {
-    consensus.campaign(term);
+  public void distrustLeader(long term) {
+    cluster.consentCheck().distrusts(member.id(), term);
+    consensus.distrustLeader(term);
   }
 
   @Override

@@ -2,6 +2,8 @@
 package io.cairn.simulator.cluster;
 
 import io.cairn.conformancetests.consensus.ConsensusFixture;
+import io.cairn.consensusraft.core.Effects;
+import io.cairn.consensusraft.core.RaftCore;
 import io.cairn.simulator.check.RaftDecisions;
 import io.cairn.simulator.environment.SimulatedNetwork;
 import io.cairn.simulator.parts.Knobs;
@@ -43,6 +45,8 @@ public final class SimulatedCluster {
   private final RaftDecisions raftDecisions =
       new RaftDecisions(wrong -> found(new InvariantFailure(wrong.promise(), wrong.what())));
   private final KernelDecisions kernelDecisions = new KernelDecisions(this);
+  private final FiredRules firedRules = new FiredRules(coverageCounters);
+  private final ConsentCheck consentCheck = new ConsentCheck(this);
   private final Rejoins rejoins = new Rejoins(this);
   private final RightsHistory rights;
   private final Map<Long, SimulatedMember> members = new TreeMap<>();
@@ -61,7 +65,7 @@ public final class SimulatedCluster {
     this.consensus = parts.consensus().of(knobs).forCluster(outside);
     this.network = new SimulatedNetwork(queue, rng.split("net"));
     this.invariants = new ClusterInvariants(queue, coverageCounters);
-    this.logs = new LogInvariants(queue, raftDecisions);
+    this.logs = new LogInvariants(queue, raftDecisions, this::stepped);
     this.rights = new RightsHistory(invariants);
     for (long id = 1; id <= size; id++) {
       founders.add(id);
@@ -133,6 +137,19 @@ public final class SimulatedCluster {
   /** The checker for the decisions that the Raft cores make. */
   RaftDecisions raftDecisions() {
     return raftDecisions;
+  }
+
+  private void stepped(RaftCore core, Effects effects) {
+    firedRules.stepped(core.self(), effects);
+    consentCheck.stepped(core, effects);
+  }
+
+  ConsentCheck consentCheck() {
+    return consentCheck;
+  }
+
+  FiredRules firedRules() {
+    return firedRules;
   }
 
   /** The checker for the decisions that the kernels make. */

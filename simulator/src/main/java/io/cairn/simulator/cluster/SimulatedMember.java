@@ -579,6 +579,7 @@ public final class SimulatedMember {
 
   void logged(String message, EventLog.Field... fields) {
     cluster.reached().count("log: " + message);
+    cluster.firedRules().logged(message, fields);
     rejoin.logged(message, fields);
     rebuild().logged(message);
     if (message.startsWith("members have different data")) {

@@ -262,7 +262,7 @@ public final class SimulatedServer implements MemberHost {
     return new KernelOptions(
         self.clusterId(),
         self.memberId(),
-        REQUEST_BYTES + knobs.longestValueBytes(),
+        REQUEST_BYTES + Math.max(knobs.longestValueBytes(), knobs.segmentBytes() / 8),
         TXN_OPERATIONS_MAX,
         0,
         knobs.electionMillis(),

@@ -340,6 +340,25 @@ public final class NetworkEnd extends PeerEndpoint implements MemberNetwork {
       network.counters.lost++;
       return;
     }
+    network.carry(
+        host,
+        connection.to.host,
+        channel,
+        new Bottleneck.Transfer(
+            message.length(),
+            () -> connection.open,
+            () -> connection.to.receiving(self, channel),
+            () -> depart(connection, channel, message, wire)));
+  }
+
+  private void receiving(long from, Channel channel) {
+    Watcher observer = watcher;
+    if (observer != null && channel == Channel.CONSENSUS && life.isAlive()) {
+      life.enter(() -> observer.receiving(from));
+    }
+  }
+
+  private void depart(Connection connection, Channel channel, Bytes message, Wire wire) {
     boolean wild = channel == Channel.CONSENSUS && wire.wild() > 0;
     long arrival = network.queue.now() + network.delay(wire);
     if (wild && network.rng.below(1000) < wire.wild()) {
@@ -404,8 +423,9 @@ public final class NetworkEnd extends PeerEndpoint implements MemberNetwork {
     if (!network.passes(host, connection.to.host)) {
       return result;
     }
-    network.queue.after(
-        network.delay(network.wireOf(host, connection.to.host)),
+    travel(
+        connection.to,
+        request,
         "request",
         () -> {
           NetworkEnd target = connection.to;
@@ -420,6 +440,17 @@ public final class NetworkEnd extends PeerEndpoint implements MemberNetwork {
                       (response, failure) -> target.sendResponse(this, result, response, failure)));
         });
     return result;
+  }
+
+  /** Runs {@code arrival} when a request or a response has reached {@code to}. */
+  private void travel(NetworkEnd to, Bytes message, String name, Runnable arrival) {
+    Runnable departure =
+        () -> network.queue.after(network.delay(network.wireOf(host, to.host)), name, arrival);
+    network.carry(
+        host,
+        to.host,
+        Channel.KERNEL,
+        new Bottleneck.Transfer(message.length(), () -> true, () -> {}, departure));
   }
 
   private void disconnect(CompletableFuture<Bytes> request) {
@@ -437,8 +468,9 @@ public final class NetworkEnd extends PeerEndpoint implements MemberNetwork {
     if (!life.isAlive() || !network.passes(host, asker.host)) {
       return;
     }
-    network.queue.after(
-        network.delay(network.wireOf(host, asker.host)),
+    travel(
+        asker,
+        response == null ? Bytes.EMPTY : response,
         "response",
         () ->
             asker.life.enter(() -> {

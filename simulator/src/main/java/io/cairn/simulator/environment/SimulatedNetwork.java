@@ -3,7 +3,10 @@ package io.cairn.simulator.environment;
 
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
+import io.cairn.spi.network.PeerNetwork.Channel;
 import io.cairn.virtualtime.EventQueue;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -27,14 +30,21 @@ public final class SimulatedNetwork {
    * @param lossPerMille how many of a thousand messages are lost
    * @param wild how many of a thousand messages are duplicated; messages are reordered at the same
    *     rate
+   * @param distanceNanos a constant delay, in addition to the random one
    */
-  public record Wire(boolean open, long delayNanos, int lossPerMille, int wild) {
+  public record Wire(
+      boolean open, long delayNanos, int lossPerMille, int wild, long distanceNanos) {
     /** A local network without faults. */
-    public static final Wire GOOD = new Wire(true, 200_000, 0, 0);
+    public static final Wire GOOD = new Wire(true, 200_000, 0, 0, 0);
 
     /** Returns a copy with {@code open} set to {@code nowOpen}. */
     public Wire withOpen(boolean nowOpen) {
-      return new Wire(nowOpen, delayNanos, lossPerMille, wild);
+      return new Wire(nowOpen, delayNanos, lossPerMille, wild, distanceNanos);
+    }
+
+    /** Returns a link without faults whose constant delay is {@code nanos}. */
+    public static Wire distant(long nanos) {
+      return new Wire(true, GOOD.delayNanos, 0, 0, nanos);
     }
   }
 
@@ -47,6 +57,7 @@ public final class SimulatedNetwork {
     long overtaken;
     long late;
     long broken;
+    long retransmitted;
 
     /** Returns a map from each counter's name to its value. */
     public Map<String, Long> byName() {
@@ -58,6 +69,7 @@ public final class SimulatedNetwork {
       result.put("messages overtaken", overtaken);
       result.put("messages late from a broken connection", late);
       result.put("connections broken", broken);
+      result.put("parts retransmitted", retransmitted);
       return result;
     }
   }
@@ -67,6 +79,7 @@ public final class SimulatedNetwork {
   final Rng rng;
   final Map<String, NetworkEnd> listeners = new TreeMap<>();
   private final Map<Long, Map<Long, Wire>> wires = new TreeMap<>();
+  private final Map<List<Long>, Bottleneck> bottlenecks = new LinkedHashMap<>();
   final Counters counters = new Counters();
   private Wire usual = Wire.GOOD;
 
@@ -112,9 +125,17 @@ public final class SimulatedNetwork {
     }
   }
 
+  /** Makes the one-way link between two members pass through a bottleneck. */
+  public void narrow(long from, long to, Bottleneck bottleneck) {
+    bottlenecks.put(List.of(from, to), bottleneck);
+  }
+
   /** Resets all links to the default properties. */
   public void heal() {
     wires.clear();
+    List<Bottleneck> lifted = List.copyOf(bottlenecks.values());
+    bottlenecks.clear();
+    lifted.forEach(Bottleneck::lift);
   }
 
   /** Returns the current properties of the one-way link between two members. */
@@ -168,10 +189,20 @@ public final class SimulatedNetwork {
         .forEach(end -> end.lose(other -> other.host == to));
   }
 
+  /** Passes a message through the bottleneck of its link, or at once if there is none. */
+  void carry(long from, long to, Channel channel, Bottleneck.Transfer transfer) {
+    Bottleneck bottleneck = bottlenecks.isEmpty() ? null : bottlenecks.get(List.of(from, to));
+    if (bottleneck == null) {
+      transfer.passed().run();
+    } else {
+      bottleneck.add(List.of(from, to, channel), transfer);
+    }
+  }
+
   /** Draws a random delay for the next message. */
   long delay(Wire wire) {
     double unit = ((rng.next() >>> 11) + 1) * 0x1p-53;
-    return 50_000 + (long) (-StrictMath.log(unit) * wire.delayNanos());
+    return 50_000 + wire.distanceNanos() + (long) (-StrictMath.log(unit) * wire.delayNanos());
   }
 
   /** Decides whether a message sent now will be delivered. */

@@ -51,6 +51,7 @@ public record Knobs(
   private static final int FRAGMENT_BYTES = 1 << 19;
   private static final int RECENT_BYTES = 1 << 16;
   private static final int SHORT_SEGMENT_BYTES = 8 << 10;
+  private static final int LONG_PIPELINE = 512;
 
   /** Creates knobs with watch size limits so high that no simulation reaches them. */
   public Knobs(
@@ -137,6 +138,29 @@ public record Knobs(
         fragmentBytes,
         recentBytes,
         bytes);
+  }
+
+  /** Returns a copy in which a leader sends as far ahead as in production, and keeps its log. */
+  public Knobs withLongPipeline(int segment) {
+    return new Knobs(
+        heartbeatMillis,
+        electionMillis,
+        segment,
+        LONG_PIPELINE,
+        appendBytes,
+        LONG_PIPELINE,
+        windowBytes,
+        flushOperations,
+        flushBytes,
+        flushMillis,
+        unflushedBytes,
+        barrierBytes,
+        progressMillis,
+        requestMillis,
+        probePerMille,
+        fragmentBytes,
+        recentBytes,
+        longestValueBytes);
   }
 
   /**

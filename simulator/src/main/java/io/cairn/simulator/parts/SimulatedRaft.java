@@ -126,6 +126,16 @@ final class SimulatedRaft implements Consensus, KnownLog, CoreInside {
   }
 
   @Override
+  public void distrustLeader(long term) {
+    raft.distrustLeader(term);
+  }
+
+  @Override
+  public long vouchedTerm() {
+    return raft.vouchedTerm();
+  }
+
+  @Override
   public ConsensusStatus status() {
     return raft.status();
   }

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.simulator.run;
 
+import io.cairn.simulator.cluster.LeadershipRule;
 import io.cairn.spi.environment.OnLane;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The aggregated outcomes of many simulation runs. */
 @OnLane("owner")
@@ -80,6 +82,7 @@ public final class Batch {
           "progress notifications to a stream",
           "progress notifications to a watcher",
           "older copies that were refused",
+          "parts retransmitted",
           "power cuts",
           "power cuts during a sync",
           "power cuts within a write or sync",
@@ -96,6 +99,7 @@ public final class Batch {
           "search ok",
           "second restores",
           "borrowed cache in use",
+          "slow links",
           "small tables compared",
           "states installed",
           "snapshots interrupted",
@@ -180,7 +184,10 @@ public final class Batch {
 
   /** The required situations that did not occur. */
   public List<String> unreached() {
-    return MUST_REACH.stream().filter(situation -> !reached.containsKey(situation)).toList();
+    return Stream.concat(
+            MUST_REACH.stream(), Stream.of(LeadershipRule.values()).map(LeadershipRule::text))
+        .filter(situation -> !reached.containsKey(situation))
+        .toList();
   }
 
   /**

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.simulator.run;
 
+import io.cairn.simulator.environment.Bottleneck.Excess;
 import io.cairn.simulator.operator.Incident;
 import java.util.List;
 
@@ -154,6 +155,36 @@ public sealed interface Fault {
     }
   }
 
+  /** All links have a constant delay from here on. */
+  record Distance(long micros) implements Fault {}
+
+  /**
+   * Links are slow for a while, under a load of large writes. If a plan has no other faults, {@link
+   * SlowLinks} checks who leads.
+   *
+   * @param overload by how many times the load exceeds the bandwidth; for {@link Trouble#DISTANCE},
+   *     the delay in tenths of an election timeout
+   * @param writes into how many writes the load of an election timeout is divided
+   */
+  record Slow(Trouble trouble, long member, Excess excess, int overload, int writes)
+      implements Fault {
+    /** Which links are slow. */
+    public enum Trouble {
+      /** All that the member sends shares a bottleneck. */
+      UPLINK,
+      /** All that the member receives shares a bottleneck. */
+      DOWNLINK,
+      /** The link from the leader to the member has a bottleneck. */
+      ONE_LINK,
+      /** The links between the leader and the member have a long delay. */
+      DISTANCE,
+      /** Each member has a bottleneck for all that it sends. */
+      ALL_UPLINKS,
+      /** The same, but the load is one write that takes longer than an election timeout. */
+      LONG_MESSAGE
+    }
+  }
+
   /** Defragments the engine of a member. */
   record Defragment(long member) implements Fault {}
 
@@ -216,7 +247,7 @@ public sealed interface Fault {
       case Pause _ -> Kind.PAUSE;
       case Machine _, Sleep _ -> Kind.CLOCK;
       case Cut _, Heal _, Sick _ -> Kind.PARTITION;
-      case Wires _ -> Kind.WIRES;
+      case Wires _, Distance _, Slow _ -> Kind.WIRES;
       case Break _ -> Kind.BREAK;
       case Disk disk -> disk.syncErrors() + disk.writeErrors() > 0 ? Kind.BAD_DISK : Kind.SLOW_DISK;
       case Rot _, Spoil _, Wipe _, Copy _, RollBack _ -> Kind.ROT;
@@ -243,6 +274,10 @@ public sealed interface Fault {
       case Cut f -> "cut " + f.from() + " " + f.to();
       case Heal _ -> "heal";
       case Sick f -> "sick " + f.illness() + " " + f.member();
+      case Distance f -> "distance " + f.micros();
+      case Slow f ->
+          "slow %s %d %s %d %d"
+              .formatted(f.trouble(), f.member(), f.excess(), f.overload(), f.writes());
       case Operate f -> "incident " + f.incident() + " " + f.seed();
       case Wires f ->
           "wires %d %d %d".formatted(f.delayMicros(), f.lossPerMille(), f.wildPerMille());
@@ -281,6 +316,14 @@ public sealed interface Fault {
       case "cut" -> new Cut(at(words, 1), at(words, 2));
       case "incident" -> new Operate(Incident.valueOf(words.get(1)), at(words, 2));
       case "sick" -> new Sick(Sick.Illness.valueOf(words.get(1)), at(words, 2));
+      case "distance" -> new Distance(at(words, 1));
+      case "slow" ->
+          new Slow(
+              Slow.Trouble.valueOf(words.get(1)),
+              at(words, 2),
+              Excess.valueOf(words.get(3)),
+              (int) at(words, 4),
+              (int) at(words, 5));
       case "heal" -> new Heal();
       case "wires" -> new Wires(at(words, 1), (int) at(words, 2), (int) at(words, 3));
       case "break" -> new Break(at(words, 1), at(words, 2));

@@ -30,6 +30,7 @@ final class Nemesis {
   private final SimulatedCluster cluster;
   private final CoverageCounters coverageCounters;
   private final SickMembers sick;
+  private final SlowLinks slowLinks;
 
   /** The IDs of the members that the fault plan has added, keyed by their numbers in the plan. */
   private final Map<Long, Long> joined = new TreeMap<>();
@@ -47,6 +48,7 @@ final class Nemesis {
 
   Nemesis(SimulatedCluster cluster, List<LoadClient> clients) {
     this.sick = new SickMembers(cluster, clients);
+    this.slowLinks = new SlowLinks(cluster);
     this.cluster = cluster;
     this.coverageCounters = cluster.reached();
   }
@@ -71,6 +73,7 @@ final class Nemesis {
   void end() {
     over = true;
     sick.end();
+    slowLinks.end();
     cluster.rejoins().endFaults();
   }
 
@@ -135,6 +138,14 @@ final class Nemesis {
           sick.strike(member, illness);
         }
       }
+      case Fault.Slow slow -> {
+        SimulatedMember member = find(slow.member());
+        if (member != null) {
+          slowLinks.strike(member, slow);
+        }
+      }
+      case Fault.Distance(long micros) ->
+          cluster.network().usual(SimulatedNetwork.Wire.distant(micros * 1000));
       case Fault.Heal _ -> cluster.network().heal();
       case Fault.Wires wires ->
           cluster
@@ -144,7 +155,8 @@ final class Nemesis {
                       true,
                       wires.delayMicros() * 1000,
                       wires.lossPerMille(),
-                      wires.wildPerMille()));
+                      wires.wildPerMille(),
+                      0));
       case Fault.Break(long a, long b) -> {
         SimulatedMember one = find(a);
         SimulatedMember other = find(b);

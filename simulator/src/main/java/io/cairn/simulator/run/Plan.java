@@ -106,6 +106,11 @@ public record Plan(
         .anyMatch(this::has);
   }
 
+  /** Whether the plan's checks rely on the absence of any further fault. */
+  boolean checksAvailability() {
+    return has(Fault.Sick.class) || has(Fault.Slow.class);
+  }
+
   Plan withOption(Fault option) {
     return withFaults(
         Stream.concat(Stream.of(new Fault.Timed(0, option)), faults.stream()).toList());

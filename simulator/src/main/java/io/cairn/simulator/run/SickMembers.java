@@ -154,27 +154,30 @@ final class SickMembers {
     stream.create(
         new WatchRequest(
             Bytes.utf8("k"), Bytes.EMPTY, Integer.MAX_VALUE, false, false, false, false, 0, false));
-    after(
-        BOUND,
+    after(BOUND, () -> read(member, stream, cluster.invariants().lastIndex(), queue.now()));
+  }
+
+  /** Reads as a client does, until the stream ends or the entry at {@code index} is overdue. */
+  private void read(SimulatedMember member, WatchStream stream, long index, long sinceNanos) {
+    member.call(
+        0,
         () -> {
-          long index = cluster.invariants().lastIndex();
-          long since = queue.now();
-          after(
-              BOUND + 2,
-              () ->
-                  member.call(
-                      0,
-                      () -> {
-                        try (stream) {
-                          var _ = stream.next(); // The response to the creation.
-                          var _ = stream.next();
-                          if (member.lastApplied() < index && isOverdue(since)) {
-                            fail("L11", "a watch that could move is silent on " + member);
-                          }
-                        } catch (StoreException ended) {
-                          cluster.reached().count("watches ended on a sick member");
-                        }
-                      }));
+          try {
+            var _ = stream.next(); // The first time, this is the response to the creation.
+            var _ = stream.next();
+          } catch (StoreException ended) {
+            cluster.reached().count("watches ended on a sick member");
+            stream.close();
+            return;
+          }
+          if (queue.now() - sinceNanos < (BOUND + 2) * electionNanos) {
+            after(0.5, () -> read(member, stream, index, sinceNanos));
+            return;
+          }
+          stream.close();
+          if (member.lastApplied() < index && isOverdue(sinceNanos)) {
+            fail("L11", "a watch that could move is silent on " + member);
+          }
         });
   }
 

@@ -133,7 +133,7 @@ public final class Simulation {
     try {
       cluster
           .outside()
-          .allowFaults(!Plan.leaveMembersHealthy(plan.faults()) && !plan.has(Fault.Sick.class));
+          .allowFaults(!Plan.leaveMembersHealthy(plan.faults()) && !plan.checksAvailability());
       faults();
       cluster.outside().allowFaults(false);
       clients.forEach(LoadClient::stop);
@@ -237,7 +237,7 @@ public final class Simulation {
 
   // Phase (a): inject faults.
   private void faults() {
-    if (plan.has(Fault.Sick.class)) {
+    if (plan.checksAvailability()) {
       // A leader that holds a revocation back for seconds would be a second sick member.
       cluster.disableProbe("lease.revoke-late");
     }

@@ -2,6 +2,7 @@
 package io.cairn.simulator.run;
 
 import io.cairn.environment.SplitMixRng;
+import io.cairn.simulator.environment.Bottleneck.Excess;
 import io.cairn.simulator.load.Mix;
 import io.cairn.simulator.parts.Knobs;
 import io.cairn.spi.environment.OnLane;
@@ -108,6 +109,10 @@ public final class Swarm {
     if (isSuited && illnesses.below(6) == 0) {
       return withSickMembers(plan, illnesses);
     }
+    Rng links = dice.split("slow links");
+    if (plan.millis() == SHORT_MILLIS && plan.members() >= 2 && links.below(4) == 0) {
+      return withSlowLinks(plan, links);
+    }
     if (isSuited && dice.below(6) == 0) {
       plan = withSuccessions(plan, dice);
     }
@@ -171,6 +176,48 @@ public final class Swarm {
                 plan.watchers(),
                 new Mix(kinds, plan.mix().keys(), 200 * election, Mix.LEASE_SECONDS));
     return dice.below(3) == 0 ? sick.withOption(new Fault.Postgres()) : sick;
+  }
+
+  /** Returns a plan whose only faults are slow links, in a cluster that may have a learner. */
+  public static Plan withSlowLinks(Plan plan, Rng dice) {
+    Swarm swarm = new Swarm(dice, plan.members(), plan.millis());
+    int election = plan.knobs().electionMillis();
+    // The manual permits a round trip of a tenth of the election timeout.
+    swarm.add(0, new Fault.Distance((long) election * new int[] {0, 0, 10, 48}[dice.below(4)]));
+    long at = 2_000L + 10L * election;
+    long learner = plan.members() + 1L;
+    boolean hasLearner = dice.below(3) == 0;
+    if (hasLearner) {
+      swarm.add(at, new Fault.Change(Fault.Change.What.LEARN, learner));
+      at += 2_000L + 20L * election;
+    }
+    Fault.Slow.Trouble[] troubles = Fault.Slow.Trouble.values();
+    Excess[] excesses = Excess.values();
+    for (int left = dice.below(3) == 0 ? 2 : 1; left > 0; left--) {
+      long other = hasLearner && dice.below(3) == 0 ? learner : swarm.anyone();
+      swarm.add(
+          at,
+          new Fault.Slow(
+              troubles[dice.below(troubles.length)],
+              dice.below(2) == 0 ? Fault.LEADER : other,
+              excesses[dice.below(excesses.length)],
+              new int[] {2, 3, 6, 12}[dice.below(4)],
+              dice.below(2) == 0 ? 2 : 8));
+      at += (SlowLinks.TROUBLE + (left > 1 ? SlowLinks.CALM : 1L)) * election;
+    }
+    return new Plan(
+        plan.seed(),
+        plan.members(),
+        3,
+        plan.watchers(),
+        plan.idlePercent(),
+        false,
+        at,
+        plan.knobs().withLongPipeline(4 * SlowLinks.LOAD_BYTES),
+        Scale.FULL,
+        new Mix(
+            EnumSet.allOf(Mix.Kind.class), plan.mix().keys(), 200 * election, Mix.LEASE_SECONDS),
+        swarm.faults);
   }
 
   /** Returns a plan in which checkpoints, tokens and watchers outlive one leader after another. */

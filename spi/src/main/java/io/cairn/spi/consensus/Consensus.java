@@ -75,10 +75,19 @@ public interface Consensus {
   CompletionStage<Void> transferLeadership(long member);
 
   /**
-   * Asks this member to replace the leader of {@code term}, whose links are too slow for a
-   * transfer. An engine may ignore the call.
+   * Does nothing.
+   *
+   * @deprecated The kernel does not call this method. It calls {@link #distrustLeader}.
    */
+  @Deprecated
   default void campaign(long term) {}
+
+  /**
+   * Reports that the messages of the leader of {@code term} reach this member too late. The call is
+   * repeated while that lasts, and holds for an election timeout. The engine may replace the leader
+   * if a majority of the voters distrust it, but not for fewer. It may also ignore the call.
+   */
+  default void distrustLeader(long term) {}
 
   /** The engine's status: a consistent snapshot, possibly slightly stale. */
   ConsensusStatus status();
