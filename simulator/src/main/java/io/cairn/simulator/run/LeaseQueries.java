@@ -17,6 +17,7 @@ import io.cairn.spi.store.KeyValueFormat;
 import io.cairn.spi.store.LeaseService;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.RangeResult;
+import io.cairn.virtualtime.EventQueue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -29,8 +30,13 @@ import java.util.stream.LongStream;
 final class LeaseQueries {
   private static final int QUERIES = 120;
 
-  /** A response, and the member's revisions at the call and at the response. */
-  private record Query(LeaseService.TimeToLive response, long from, long to) {}
+  /**
+   * A response, and the member's revisions at the call and at the response.
+   *
+   * @param leadMillis a task that waits for a sync runs ahead of the simulation, and may have set
+   *     the deadline by a clock that was this much later
+   */
+  private record Query(LeaseService.TimeToLive response, long from, long to, long leadMillis) {}
 
   private final List<Query> queries = new ArrayList<>();
 
@@ -46,13 +52,13 @@ final class LeaseQueries {
                 List<SimulatedMember> all = List.copyOf(cluster.members().values());
                 SimulatedMember member = all.get(rng.below(all.size()));
                 if (member.isUp()) {
-                  member.call(0, () -> ask(member.kernel(), rng));
+                  member.call(0, () -> ask(member.kernel(), cluster.queue(), rng));
                 }
               });
     }
   }
 
-  private void ask(Kernel store, Rng rng) {
+  private void ask(Kernel store, EventQueue queue, Rng rng) {
     long from = store.published().state().revision();
     // Faults may make either call fail. Only responses are judged.
     var _ =
@@ -67,7 +73,11 @@ final class LeaseQueries {
                         .timeToLive(Caller.LOCAL, all.ids().get(rng.below(all.ids().size())), true)
                         .thenAccept(found ->
                             queries.add(
-                                new Query(found, from, store.published().state().revision())));
+                                new Query(
+                                    found,
+                                    from,
+                                    store.published().state().revision(),
+                                    Math.ceilDiv(queue.leadNanos(), 1_000_000))));
               }
             });
   }
@@ -80,7 +90,8 @@ final class LeaseQueries {
               .noneMatch(revision -> keysOf(found.id(), model, revision).equals(found.keys()))) {
         throw new InvariantFailure("Q1", "the lease never had the keys in " + query);
       }
-      if (found.ttlSeconds() > found.grantedTtlSeconds() + electionMillis / 1000) {
+      if (found.ttlSeconds()
+          > found.grantedTtlSeconds() + (electionMillis + query.leadMillis) / 1000) {
         throw new InvariantFailure("Q2", "the lease outlives its TTL and an election: " + query);
       }
       reached.add("keys of leases checked", found.keys().size());

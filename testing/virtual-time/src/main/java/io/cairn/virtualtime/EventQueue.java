@@ -68,6 +68,7 @@ public final class EventQueue {
   private long orders;
   private long nowNanos = ORIGIN_NANOS;
   private long elapsedNanos;
+  private long furthestNanos;
   private long count;
   private long hash = 0x9e3779b97f4a7c15L;
   // A ring buffer of the last events, formatted only on request.
@@ -95,6 +96,12 @@ public final class EventQueue {
   /** Adds to the time that the running event takes. */
   public void elapse(long nanos) {
     elapsedNanos += nanos;
+    furthestNanos = Math.max(furthestNanos, now());
+  }
+
+  /** How far the clock of an event that has already run was ahead of the current time. */
+  public long leadNanos() {
+    return Math.max(0, furthestNanos - now());
   }
 
   /** Schedules an event {@code delayNanos} from now. */
