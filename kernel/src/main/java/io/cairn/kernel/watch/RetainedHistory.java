@@ -23,11 +23,15 @@ import org.jspecify.annotations.Nullable;
  * <p>A watcher holds only revision numbers, so a compaction could remove the events that it is
  * about to be sent. When a compaction is published, this class pins the history for such watchers.
  * The pin lapses once each of them has passed the compaction or has a client that does not read,
- * and at the latest by the limits of {@link RevisionPins}.
+ * and at the latest by the limits of {@link RevisionPins}. A client that waits for the space, as
+ * with a defragmentation, takes precedence over slow watchers.
  */
 @ThreadSafe
 final class RetainedHistory {
-  /** A client that takes no message for this long no longer delays a compaction. */
+  /**
+   * A client that takes no message for this long no longer delays a compaction. No watcher delays
+   * an awaited compaction for longer, so that it ends within etcdctl's timeout.
+   */
   static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   /** What the hub has seen of a store. */
@@ -89,9 +93,10 @@ final class RetainedHistory {
 
   private long limitNanos(boolean awaited) {
     Laggards behind = laggards;
-    return behind != null && behind.remain()
-        ? TimeUnit.MILLISECONDS.toNanos(RevisionPins.HELD_MILLIS_MAX)
-        : 0;
+    if (behind == null || !behind.remain()) {
+      return 0;
+    }
+    return awaited ? STALL_NANOS : TimeUnit.MILLISECONDS.toNanos(RevisionPins.HELD_MILLIS_MAX);
   }
 
   /** The watchers that a compaction has overtaken. The lock of {@link RevisionPins} guards them. */

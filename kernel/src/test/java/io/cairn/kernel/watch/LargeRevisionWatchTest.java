@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests watchers of very large revisions, which are partly evicted from memory before they are
@@ -96,7 +96,7 @@ final class LargeRevisionWatchTest {
       take(world, stream);
       wakes.set(0);
 
-      var _ = rewriteAndCompact(world);
+      var _ = rewriteAndCompact(world, true);
       world.time.run();
 
       assertThat(wakes).hasValue(0);
@@ -104,14 +104,15 @@ final class LargeRevisionWatchTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void compactionWaitsForAWatcherOnlyWhileItsClientReads(boolean reads) {
+  @CsvSource({"true, false, key39=", "false, false, canceled", "true, true, canceled"})
+  void compactionWaitsOnlyWhileTheWatcherReadsAndNoClientWaits(
+      boolean reads, boolean physical, String outcome) {
     try (KernelWorld world = filledWorld()) {
       WatchStream stream = world.kernel().watch().open(Caller.LOCAL, () -> {});
       stream.create(WatchClient.withFragments(WatchClient.watching("key", "kez", 0)));
       take(world, stream);
 
-      CompletableFuture<?> freed = rewriteAndCompact(world);
+      CompletableFuture<?> compacted = rewriteAndCompact(world, physical);
       long pauseMillis = RetainedHistory.STALL_NANOS / 2_000_000;
       List<WatchMessage> messages = new ArrayList<>();
       for (int i = 0; i < 6; i++) {
@@ -122,11 +123,9 @@ final class LargeRevisionWatchTest {
         }
       }
 
-      assertThat(freed.isDone()).isNotEqualTo(reads);
-      assertThat(messages).allMatch(WatchMessage.Events.class::isInstance);
-      assertThat(take(world, stream).get(0L)).contains(reads ? "key39=" : "canceled");
-      world.time.passMillis(pauseMillis);
-      assertThat(freed).isCompleted();
+      assertThat(compacted).isCompleted();
+      boolean wasCanceled = !messages.stream().allMatch(WatchMessage.Events.class::isInstance);
+      assertThat(wasCanceled ? "canceled" : take(world, stream).get(0L)).contains(outcome);
     }
   }
 
@@ -141,7 +140,7 @@ final class LargeRevisionWatchTest {
   }
 
   /** Applies a large revision, a small one and a compaction of both in one batch. */
-  private static CompletableFuture<?> rewriteAndCompact(KernelWorld world) {
+  private static CompletableFuture<?> rewriteAndCompact(KernelWorld world, boolean physical) {
     List<Operation> puts = new ArrayList<>();
     for (int i = 0; i < KEYS; i++) {
       puts.add(new PutRequest(Bytes.utf8("key" + (10 + i)), Bytes.EMPTY, 0, false, true, false));
@@ -149,7 +148,7 @@ final class LargeRevisionWatchTest {
     world.consensus().hold(true);
     var _ = world.kernel().kv().txn(Caller.LOCAL, new TxnRequest(List.of(), puts, List.of()));
     put(world, Bytes.utf8("last"), 1);
-    var freed = world.kernel().kv().compact(Caller.LOCAL, new CompactRequest(KEYS + 3, true));
+    var freed = world.kernel().kv().compact(Caller.LOCAL, new CompactRequest(KEYS + 3, physical));
     world.consensus().hold(false);
     return freed.toCompletableFuture();
   }
