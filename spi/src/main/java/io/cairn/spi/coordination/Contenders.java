@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Queues the clients that contend for a named lock or election. Contenders are served in the order
@@ -82,8 +83,10 @@ final class Contenders {
   /**
    * Returns a contender's position in the queue for {@code name}, adding the contender if
    * necessary. The lease identifies the contender.
+   *
+   * @param value null to keep the value of an existing key
    */
-  CompletionStage<Place> enter(Caller caller, Bytes name, long lease, Bytes value) {
+  CompletionStage<Place> enter(Caller caller, Bytes name, long lease, @Nullable Bytes value) {
     if (lease == 0) {
       return store
           .lease()
@@ -93,14 +96,18 @@ final class Contenders {
     KeyRange all = keys(name);
     Bytes key = joined(all.key(), Bytes.utf8(Long.toHexString(lease)));
     // Omit the values, because the call would hold memory for them throughout the wait.
+    RangeRequest written = withoutValue(key, false);
+    RangeRequest first = byCreation(all, SortOrder.ASCEND, true, 0);
+    PutRequest put =
+        new PutRequest(key, value == null ? Bytes.EMPTY : value, lease, false, false, false);
+    PutRequest touch = new PutRequest(key, Bytes.EMPTY, lease, false, true, false);
     TxnRequest entry =
-        new TxnRequest(
-            List.of(),
-            List.of(
-                new PutRequest(key, value, lease, false, false, false),
-                withoutValue(key, false),
-                byCreation(all, SortOrder.ASCEND, true, 0)),
-            List.of());
+        value == null
+            ? new TxnRequest(
+                List.of(createdAt(key, 0)),
+                List.of(put, written, first),
+                List.of(touch, written, first))
+            : new TxnRequest(List.of(), List.of(put, written, first), List.of());
     return store
         .kv()
         .txn(caller, entry)

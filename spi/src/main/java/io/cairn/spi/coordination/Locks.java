@@ -57,7 +57,7 @@ public final class Locks {
    */
   public CompletionStage<Held> lock(Caller caller, Caller.Call wait, Bytes name, long lease) {
     return contenders
-        .enter(caller, name, lease, Bytes.EMPTY)
+        .enter(caller, name, lease, null)
         .thenCompose(place ->
             (place.oldest()
                     ? CompletableFuture.completedFuture(place.header())

@@ -70,6 +70,16 @@ final class LocksAndElectionsTest {
     long lease = grant();
 
     LockResponse first = lock("same", lease);
+    ByteString owner = ByteString.copyFromUtf8("owner");
+    var _ =
+        client
+            .kv()
+            .put(
+                PutRequest.newBuilder()
+                    .setKey(first.getKey())
+                    .setValue(owner)
+                    .setLease(lease)
+                    .build());
     LockResponse again = lock("same", lease);
 
     assertThat(first.getKey().toStringUtf8()).isEqualTo("same/" + Long.toHexString(lease));
@@ -77,6 +87,7 @@ final class LocksAndElectionsTest {
     var kv = client.kv().range(RangeRequest.newBuilder().setKey(first.getKey()).build()).getKvs(0);
     assertThat(kv.getCreateRevision()).isEqualTo(first.getHeader().getRevision());
     assertThat(kv.getModRevision()).isEqualTo(again.getHeader().getRevision());
+    assertThat(kv.getValue()).isEqualTo(owner);
   }
 
   @Test
