@@ -85,7 +85,7 @@ final class SlowLinks {
       keepWriting(slow.writes());
     }
     if (slow.trouble() == Trouble.ALL_UPLINKS) {
-      requireFewReplacements();
+      requireFewReplacements(slow.excess());
     } else if (others.size() > voters.size() / 2) {
       requireWrites(others, victim == leader ? REPLACED : 0);
       if (victim != leader) {
@@ -202,16 +202,26 @@ final class SlowLinks {
         });
   }
 
-  /** The second replacement allows for a member that had not found its log late at the first. */
-  private void requireFewReplacements() {
+  /**
+   * The second replacement allows for a member that had not found its log late at the first. A long
+   * queue has no bound, so it may hold back all messages to a follower for a timeout. Any Raft then
+   * elects another leader, whatever the pause.
+   */
+  private void requireFewReplacements(Excess excess) {
     long before = cluster.invariants().countLedTerms();
+    long silences = countSilences();
     after(
         TROUBLE,
         () -> {
-          if (cluster.invariants().countLedTerms() > before + 2) {
+          boolean isExempt = excess == Excess.LONG_QUEUE && countSilences() > silences;
+          if (!isExempt && cluster.invariants().countLedTerms() > before + 2) {
             fail("L15", "leadership keeps moving under a load that congests any leader");
           }
         });
+  }
+
+  private long countSilences() {
+    return cluster.reached().counts().getOrDefault(LeadershipRule.SILENCE.text(), 0L);
   }
 
   /** The load's own writes may fail. */
