@@ -72,7 +72,13 @@ final class PeerReports {
   }
 
   boolean isMajorityPrompt() {
-    return isMajority(report -> now - report.askedAt <= PROMPT);
+    return isMajority(this::isQuick);
+  }
+
+  /** Whether messages that wait behind no entries get through the leader's links promptly. */
+  boolean isLeaderPrompt(Leadership leadership) {
+    Report leader = reports.get(leadership.leader());
+    return leadership.self() ? isMajorityPrompt() : leader != null && isQuick(leader);
   }
 
   /** Returns a voter that serves promptly, or else one that offers to lead, or 0. */
@@ -96,6 +102,10 @@ final class PeerReports {
   /** Whether the report has just arrived, however long it took. */
   private boolean isNew(Report report) {
     return now - report.heardAt <= DOUBT;
+  }
+
+  private boolean isQuick(Report report) {
+    return now - report.askedAt <= PROMPT;
   }
 
   private boolean isFresh(Report report) {

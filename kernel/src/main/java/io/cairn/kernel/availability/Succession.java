@@ -59,7 +59,8 @@ final class Succession {
       known = leadership;
       lateTicks = 0;
     }
-    String cause = symptoms.findLateness(leadership.self());
+    boolean mayBeOneEntry = consensus.needsMajority() && peers.isLeaderPrompt(leadership);
+    String cause = symptoms.findLateness(leadership.self(), mayBeOneEntry);
     lateTicks = cause != null ? lateTicks + 1 : 0;
     // Writes wait during a transfer, so one that has failed is not repeated at once.
     if (leadership.self() && cause != null && lateTicks % LASTING == ELECTION) {
@@ -78,6 +79,15 @@ final class Succession {
           field("cause", cause));
       // On a slow link, a timeout does not show a failure. A member that still leads tries again.
       var _ = consensus.transferLeadership(successor);
+    } else if (lateTicks == ELECTION + LASTING) {
+      report.log(
+          Level.WARN,
+          "the log advances too slowly through this leader, and no member offers to replace it",
+          field("problem", cause),
+          field(
+              "remedy",
+              "Remove the problem, or reduce the load. After a slow leader has been replaced,"
+                  + " members wait for 60 election timeouts."));
     }
   }
 }

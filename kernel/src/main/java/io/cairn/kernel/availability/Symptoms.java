@@ -136,15 +136,20 @@ final class Symptoms {
   /**
    * Says why the log takes an election timeout to get through the leader, if it does. A follower's
    * own disk and state machine say nothing about that.
+   *
+   * @param mayBeOneEntry whether only the log's messages are slow. One large entry on a long link
+   *     does that under any leader, so the delay must last
    */
-  @Nullable String findLateness(boolean leads) {
+  @Nullable String findLateness(boolean leads, boolean mayBeOneEntry) {
     if (leads && disk.ticks() >= ELECTION) {
       return "its disk is slow";
     }
     if (leads && Math.min(unapplied.waited(), idle.waited()) >= ELECTION) {
       return "it has stopped applying changes; check its disk";
     }
-    return roundTrip.lag() >= ELECTION ? "its links are slow, or its processors are busy" : null;
+    return roundTrip.lag() >= (mayBeOneEntry ? LASTING : ELECTION)
+        ? "its links are slow, or its processors are busy"
+        : null;
   }
 
   private boolean doubtsLinks() {

@@ -30,7 +30,7 @@ final class SuccessionTest {
       default -> member.stopApplying();
     }
 
-    var _ = member.after(1_900);
+    var _ = member.after(cause.equals("links") ? 3_900 : 1_900);
     assertThat(member.successors).isEmpty();
     var _ = member.after(2_900);
     assertThat(member.successors).containsExactly(3L);
@@ -47,6 +47,7 @@ final class SuccessionTest {
     var _ = member.after(60_000);
 
     assertThat(member.successors).isEmpty();
+    assertThat(member.logged).filteredOn(line -> line.contains("no member offers")).hasSize(1);
   }
 
   @Test
@@ -78,6 +79,18 @@ final class SuccessionTest {
     assertThat(member.distrusted).containsOnly(TERM);
     var _ = member.after(300);
     assertThat(member.distrusted).contains(TERM + 1);
+  }
+
+  @Test
+  void followerWaitsLongerIfTheLeaderRespondsBesideItsLog() {
+    member.follow(TERM, 2);
+    member.reports.put(2L, NO_BETTER);
+    member.delayLog(60_000);
+
+    var _ = member.after(5_000);
+    assertThat(member.distrusted).isEmpty();
+    var _ = member.after(400);
+    assertThat(member.distrusted).containsOnly(TERM);
   }
 
   @Test

@@ -67,6 +67,7 @@ final class LeaseWorld implements Proposer, Consensus {
   final MemberStatus memberStatus;
   final List<Mutation> mutations = new ArrayList<>();
   final List<Command<?>> proposed = new ArrayList<>();
+  final List<String> logged = new ArrayList<>();
   final LocalNetwork.Endpoint network;
   private final ArrayDeque<Pending> waiting = new ArrayDeque<>();
   final LeaseFacade leases;
@@ -126,7 +127,7 @@ final class LeaseWorld implements Proposer, Consensus {
             time,
             time.lane("background"),
             time,
-            VirtualLog.SILENT);
+            new VirtualLog(event -> logged.add(event.message())));
     this.leases =
         new LeaseFacade(
             context,

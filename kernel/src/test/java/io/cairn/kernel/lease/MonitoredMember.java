@@ -27,6 +27,7 @@ public final class MonitoredMember {
   public final List<Long> successors = world.successors;
 
   public final List<Long> distrusted = world.distrusted;
+  public final List<String> logged = world.logged;
   public final HealthCheck check;
 
   /** The round trip on the kernel's connections. */
