@@ -174,6 +174,13 @@ final class ToolParts implements BackendSource {
   @Override
   public List<Listed> plugins(Optional<Path> pluginsDir) throws ToolException {
     Plugins installed = configure(List.of(), pluginsDir).plugins();
+    // Each build of a distribution lists its plugins, and so fails here.
+    List<String> unknown = installed.findUnknownDefaults();
+    if (!unknown.isEmpty()) {
+      throw new ToolException(
+          "the distribution's defaults() names %s, but it has no such plugin; correct or remove the name"
+              .formatted(unknown));
+    }
     List<Installed> defaults =
         Stream.of(Choice.values()).flatMap(choice -> installed.standard(choice).stream()).toList();
     return installed.all().stream()

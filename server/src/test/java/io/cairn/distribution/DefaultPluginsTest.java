@@ -2,14 +2,19 @@
 package io.cairn.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.backendlmdb.LmdbBackend;
 import io.cairn.backendmemory.MemoryBackend;
 import io.cairn.backendrocksdb.RocksDbBackend;
 import io.cairn.distribution.plugins.Choice;
+import io.cairn.distribution.plugins.Plugins;
 import io.cairn.spi.plugin.Plugin;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -28,5 +33,13 @@ final class DefaultPluginsTest {
 
     assertThat(Assembler.listed(distribution).choose(Choice.BACKEND, "").name())
         .isEqualTo(expected);
+  }
+
+  @Test
+  void misspeltDefaultFailsTheListingOfPlugins() {
+    Plugins plugins = Assembler.listed(new Listing(List.of("lmbd", "rocksdb")));
+
+    assertThatThrownBy(() -> new ToolParts(_ -> plugins, Map.of()).plugins(Optional.empty()))
+        .hasMessageContaining("defaults() names [lmbd]");
   }
 }

@@ -7,7 +7,7 @@ import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageOptions;
 import java.util.List;
 
-/** Opens toy engines; chosen with {@code --backend toy}. */
+/** Opens this backend's engines; chosen with {@code --backend toy}. */
 public final class ToyBackend implements StorageBackend {
   @Override
   public PluginDescriptor descriptor() {

@@ -130,6 +130,13 @@ public final class Plugins {
     return all;
   }
 
+  /** The distribution's defaults that name no plugin. */
+  public List<String> findUnknownDefaults() {
+    return defaults.stream()
+        .filter(name -> all.stream().noneMatch(each -> each.isCalled(name)))
+        .toList();
+  }
+
   /** The plugins of one kind. */
   public List<Installed> all(Kind kind) {
     return all.stream().filter(each -> each.kind() == kind).toList();
