@@ -75,6 +75,8 @@ final class SuccessionTest {
     assertThat(member.distrusted).containsOnly(TERM);
 
     member.follow(TERM + 1, 3);
+    member.reports.clear();
+    member.reports.put(2L, NO_BETTER);
     var _ = member.after(59_900);
     assertThat(member.distrusted).containsOnly(TERM);
     var _ = member.after(300);
