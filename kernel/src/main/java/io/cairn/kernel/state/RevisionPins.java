@@ -108,7 +108,8 @@ public final class RevisionPins {
 
   /**
    * Delays the compaction that is being published, which has not freed anything yet. Returns {@code
-   * former} if that pin is still in effect, and otherwise a new pin.
+   * former} if that pin is still in effect, and otherwise a new pin. Many readers share it, so at
+   * its limit it yields only to the compaction that has waited so long, and not to later ones.
    *
    * @param revision the compact revision before this compaction
    */
@@ -118,6 +119,7 @@ public final class RevisionPins {
       return former;
     }
     Pin pin = new Pin(revision, limit);
+    pin.isShared = true;
     pins.add(pin);
     return pin;
   }
@@ -172,6 +174,9 @@ public final class RevisionPins {
     private long overtakenBy;
     private long overtakenNanos;
     private long overtakenWritten;
+
+    // Guarded by the lock of RevisionPins.
+    private boolean isShared;
 
     // False once the pin has been revoked. The flag is cleared under the lock of RevisionPins
     // before any record is freed. So if a reader obtains a state and then finds this flag still
@@ -228,9 +233,16 @@ public final class RevisionPins {
         overtakenNanos = now;
         overtakenWritten = written;
       }
-      kept =
-          now - overtakenNanos < limit.nanos(awaited) && written - overtakenWritten <= heldBytesMax;
-      return !kept;
+      long limitNanos = limit.nanos(awaited);
+      if (now - overtakenNanos < limitNanos && written - overtakenWritten <= heldBytesMax) {
+        return false;
+      }
+      if (isShared && limitNanos > 0 && overtakenBy < statePublisher.state().compactRevision()) {
+        advance(overtakenBy);
+        return false;
+      }
+      kept = false;
+      return true;
     }
 
     @Override

@@ -110,7 +110,7 @@ final class RetainedHistory {
       this.compactRevision = compactRevision;
       for (Watcher watcher : all) {
         long first = watcher.stream.inbox().firstUnsent(watcher);
-        if (first >= oldestRevision && first < compactRevision) {
+        if (isBehind(first, oldestRevision)) {
           watchers.add(watcher);
           firstUnsent = Math.min(firstUnsent, first);
         }
@@ -119,13 +119,19 @@ final class RetainedHistory {
     }
 
     boolean remain() {
-      watchers.removeIf(watcher -> watcher.stream.inbox().firstUnsent(watcher) >= compactRevision);
+      long oldest = oldestRevision();
+      watchers.removeIf(watcher -> !isBehind(watcher.stream.inbox().firstUnsent(watcher), oldest));
       if (time.nanos() - checkedNanos >= STALL_NANOS) {
         checkedNanos = time.nanos();
         Set<StreamInbox> stalled = findStalled();
         watchers.removeIf(watcher -> stalled.contains(watcher.stream.inbox()));
       }
       return !watchers.isEmpty();
+    }
+
+    /** A watcher that needs a revision below the oldest is lost anyway. */
+    private boolean isBehind(long first, long oldestRevision) {
+      return first >= oldestRevision && first < compactRevision;
     }
 
     private Set<StreamInbox> findStalled() {
