@@ -194,7 +194,18 @@ final class HelmChartIT {
     helm.run("install", release, chart.toString(), values, own);
     Node before = manifest(release);
 
-    assertThat(install(release, values, own)).isEqualTo(before);
+    Node after = install(release, values, own);
+
+    if (variant.equals("plain")) {
+      // With the user's own Secret, R7 lets clients pass as members. Only that may change.
+      String checksum = "checksum/pod=\\w+";
+      String allowed = ", --peer-cert-allowed-hostname=former-plain-cairn-0[^\\] ]*";
+      assertThat(after.toString()).containsPattern(allowed);
+      assertThat(after.toString().replaceFirst(allowed, "").replaceAll(checksum, ""))
+          .isEqualTo(before.toString().replaceFirst(allowed, "").replaceAll(checksum, ""));
+    } else {
+      assertThat(after).isEqualTo(before);
+    }
   }
 
   @Test
