@@ -13,6 +13,7 @@ import io.cairn.spi.storage.Table;
 import io.cairn.spi.store.Bytes;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.LmdbNativeException;
@@ -27,23 +28,24 @@ import org.lmdbjava.Txn;
 final class LmdbEngine implements StorageEngine {
   private final LmdbEnvironment environment;
   private final EngineLifecycle lifecycle;
+  private final PackingGuard guard;
 
-  // Any thread may set this flag. The reclaiming thread reads it between steps.
-  private volatile boolean stopsReclaiming;
-
-  private LmdbEngine(LmdbEnvironment environment) {
+  private LmdbEngine(LmdbEnvironment environment, Duration viewTimeout) {
     this.environment = environment;
     this.lifecycle = new EngineLifecycle(environment::close);
+    this.guard = new PackingGuard(environment.directory(), viewTimeout);
   }
 
-  static LmdbEngine open(StorageOptions options, long mapBytesWanted) {
+  static LmdbEngine open(StorageOptions options, long mapBytesWanted, Duration viewTimeout) {
     return new LmdbEngine(
-        LmdbEnvironment.open(options.directory(), options.tables(), mapBytesWanted));
+        LmdbEnvironment.open(options.directory(), options.tables(), mapBytesWanted), viewTimeout);
   }
 
   @Override
   public StorageView view() {
-    return lifecycle.view(() -> new LmdbView(this));
+    StorageView view = lifecycle.view(() -> new LmdbView(this));
+    guard.views.add(view);
+    return view;
   }
 
   @Override
@@ -84,6 +86,7 @@ final class LmdbEngine implements StorageEngine {
   public void reclaim() {
     lifecycle.pin();
     try {
+      guard.begin();
       environment.databases().keySet().forEach(this::pack);
     } catch (LmdbNativeException e) {
       throw LmdbFailures.of(e, "reclaim space", directory());
@@ -100,7 +103,7 @@ final class LmdbEngine implements StorageEngine {
     }
     LmdbPacker packer = new LmdbPacker(this, table);
     // Newer rows are left out, because commits could add them faster than they are packed.
-    for (Bytes from = Bytes.EMPTY; from != null && from.compareTo(last) < 0 && !stopsReclaiming; ) {
+    for (Bytes from = Bytes.EMPTY; from != null && from.compareTo(last) < 0 && admitsStep(); ) {
       lifecycle.lock();
       try {
         from = packer.step(from);
@@ -110,9 +113,13 @@ final class LmdbEngine implements StorageEngine {
     }
   }
 
+  private boolean admitsStep() {
+    return guard.admitsStep(size().allocatedBytes(), directory().toFile().getUsableSpace());
+  }
+
   @Override
   public void stopReclaiming() {
-    stopsReclaiming = true;
+    guard.stop();
   }
 
   @Override
@@ -137,7 +144,8 @@ final class LmdbEngine implements StorageEngine {
     return database;
   }
 
-  void unpin() {
+  void closed(StorageView view) {
+    guard.views.remove(view);
     lifecycle.unpin();
   }
 }

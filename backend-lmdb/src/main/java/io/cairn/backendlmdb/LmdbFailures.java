@@ -2,8 +2,8 @@
 package io.cairn.backendlmdb;
 
 import io.cairn.spi.storage.StorageException;
+import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.lmdbjava.LmdbNativeException;
 
@@ -59,11 +59,9 @@ final class LmdbFailures {
   }
 
   private static long usableBytes(Path directory) {
-    try {
-      return Files.getFileStore(directory).getUsableSpace();
-    } catch (IOException e) {
-      return Long.MAX_VALUE; // The cause is not a full disk.
-    }
+    // A directory that cannot be examined has no total space, and its disk need not be full.
+    File place = directory.toFile();
+    return place.getTotalSpace() == 0 ? Long.MAX_VALUE : place.getUsableSpace();
   }
 
   static StorageException of(int result, Exception cause, String what, Path directory) {

@@ -97,6 +97,6 @@ final class LmdbView implements StorageView {
   /** Runs once, after the view has been closed and its last read has finished. */
   private void free() {
     txn.close();
-    engine.unpin();
+    engine.closed(this);
   }
 }

@@ -14,6 +14,7 @@ import io.cairn.spi.store.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,7 @@ final class SqliteEngine implements StorageEngine {
   private final SqliteWriter writer;
   private final Readers readers;
   private final Checkpoints checkpoints;
+  private final PackingGuard guard;
   private final EngineLifecycle lifecycle = new EngineLifecycle(this::release);
 
   /**
@@ -39,23 +41,25 @@ final class SqliteEngine implements StorageEngine {
    */
   private boolean unsynced = true;
 
-  // Any thread may set this flag. The reclaiming thread reads it between steps.
-  private volatile boolean stopsReclaiming;
-
   /** Guarded by the write lock. */
   private long barriers;
 
   private SqliteEngine(
-      SqliteFile file, List<Table> tables, Session writing, Checkpoints checkpoints) {
+      SqliteFile file,
+      List<Table> tables,
+      Session writing,
+      Checkpoints checkpoints,
+      Duration viewTimeout) {
     this.file = file;
     this.tables = tables;
     this.writing = writing;
     this.checkpoints = checkpoints;
     writer = new SqliteWriter(writing);
     readers = new Readers(file);
+    guard = new PackingGuard(file.directory(), viewTimeout);
   }
 
-  static SqliteEngine open(StorageOptions options) {
+  static SqliteEngine open(StorageOptions options, Duration viewTimeout) {
     SqliteFile file = SqliteFile.lock(options.directory(), options.memoryBytesMax());
     Session writing = null;
     boolean complete = false;
@@ -63,7 +67,7 @@ final class SqliteEngine implements StorageEngine {
       writing = file.openWriter(options.tables());
       Checkpoints checkpoints = new Checkpoints(file.openCheckpointer(), options.directory());
       complete = true;
-      return new SqliteEngine(file, options.tables(), writing, checkpoints);
+      return new SqliteEngine(file, options.tables(), writing, checkpoints, viewTimeout);
     } catch (SQLException e) {
       throw SqliteFailures.of("open the store", options.directory(), e);
     } catch (IOException e) {
@@ -88,7 +92,9 @@ final class SqliteEngine implements StorageEngine {
   @Override
   public StorageView view() {
     try {
-      return lifecycle.view(() -> new SqliteView(this));
+      StorageView view = lifecycle.view(() -> new SqliteView(this));
+      guard.views.add(view);
+      return view;
     } catch (SQLException e) {
       throw SqliteFailures.of("open a view", directory(), e);
     }
@@ -188,12 +194,14 @@ final class SqliteEngine implements StorageEngine {
 
   /**
    * Packs sparse pages. Then shrinks the file a few pages at a time: moves the last pages into free
-   * space, and truncates the file. Finally, this method empties SQLite's write-ahead log.
+   * space, and truncates the file.
    */
   @Override
   public void reclaim() {
     lifecycle.pin();
     try {
+      emptyLog(); // After a backup, the log may hold the space that the steps need.
+      guard.begin();
       for (Table table : tables) {
         pack(table);
       }
@@ -201,17 +209,10 @@ final class SqliteEngine implements StorageEngine {
 
       // Reclaim only as many pages as were free at the start. Otherwise concurrent commits could
       // keep freeing pages, and the loop might never finish.
-      for (long done = 0; done < free && !stopsReclaiming; done += PAGES_RECLAIMED_AT_ONCE) {
-
+      for (long done = 0; done < free && admitsStep(); done += PAGES_RECLAIMED_AT_ONCE) {
         reclaimSome();
       }
-      checkpoints.checkpoint();
-      lifecycle.lock();
-      try {
-        checkpoints.truncate();
-      } finally {
-        lifecycle.unlock();
-      }
+      emptyLog();
     } catch (SQLException e) {
       throw SqliteFailures.of("reclaim space", directory(), e);
     } finally {
@@ -221,7 +222,7 @@ final class SqliteEngine implements StorageEngine {
 
   @Override
   public void stopReclaiming() {
-    stopsReclaiming = true;
+    guard.stop();
   }
 
   private void pack(Table table) throws SQLException {
@@ -230,13 +231,27 @@ final class SqliteEngine implements StorageEngine {
         Cursor cursor = view.scanReverse(table, Bytes.EMPTY, Bytes.EMPTY)) {
       packer = new SqlitePacker(writing, writer, table, cursor.next() ? cursor.key() : Bytes.EMPTY);
     }
-    while (!packer.isDone() && !stopsReclaiming) {
+    while (!packer.isDone() && admitsStep()) {
       lifecycle.lock();
       try {
         transact(packer::step);
       } finally {
         lifecycle.unlock();
       }
+    }
+  }
+
+  private boolean admitsStep() {
+    return guard.admitsStep(size().allocatedBytes(), directory().toFile().getUsableSpace());
+  }
+
+  private void emptyLog() throws SQLException {
+    checkpoints.checkpoint();
+    lifecycle.lock();
+    try {
+      checkpoints.truncate();
+    } finally {
+      lifecycle.unlock();
     }
   }
 
@@ -288,7 +303,8 @@ final class SqliteEngine implements StorageEngine {
     }
   }
 
-  void unpin() {
+  void closed(StorageView view) {
+    guard.views.remove(view);
     lifecycle.unpin();
   }
 

@@ -158,6 +158,9 @@ final class SqliteFile implements AutoCloseable {
       session.run("PRAGMA busy_timeout=" + BUSY_MILLIS);
       session.run("PRAGMA cell_size_check=ON");
       session.run("PRAGMA temp_store=MEMORY");
+      // On macOS, a plain sync leaves the data in the drive's cache.
+      session.run("PRAGMA fullfsync=ON");
+      session.run("PRAGMA checkpoint_fullfsync=ON");
       for (String pragma : pragmas) {
         session.run(pragma);
       }

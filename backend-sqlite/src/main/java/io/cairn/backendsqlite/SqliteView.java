@@ -77,7 +77,7 @@ final class SqliteView implements StorageView {
     } catch (SQLException e) {
       throw SqliteFailures.of("close a view", engine.directory(), e);
     } finally {
-      engine.unpin();
+      engine.closed(this);
     }
   }
 }

@@ -256,6 +256,18 @@ final class SqliteEngineTest {
   }
 
   @Test
+  void sessionsThatSyncFlushTheCacheOfAMacsDrive() throws IOException, SQLException {
+    try (SqliteFile file = SqliteFile.lock(stored(), 1 << 20);
+        Session writer = file.openWriter(List.of(TABLE));
+        Session checkpointer = file.openCheckpointer()) {
+      for (Session session : List.of(writer, checkpointer)) {
+        assertThat(session.numbers("PRAGMA fullfsync", 1)).containsExactly(1);
+        assertThat(session.numbers("PRAGMA checkpoint_fullfsync", 1)).containsExactly(1);
+      }
+    }
+  }
+
+  @Test
   void viewsAreBounded() throws IOException {
     Path directory = stored();
     try (StorageEngine engine = open(directory)) {

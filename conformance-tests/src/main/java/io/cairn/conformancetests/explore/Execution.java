@@ -239,8 +239,23 @@ final class Execution {
   /** After a failed reclaim, an engine may either refuse work or keep all its promises. */
   private void reclaim() {
     enter(Phase.DURING_RECLAIM);
-    tolerateFault(engine()::reclaim);
+    tolerateFault(reclaiming());
     enter(Phase.AFTER_RECLAIM);
+  }
+
+  /** A reclaim may stop for an open view (S10). A fault must still be reported properly. */
+  private Runnable reclaiming() {
+    StorageEngine reclaimed = engine();
+    boolean mayStop = !views.isEmpty() && fault == null;
+    return () -> {
+      try {
+        reclaimed.reclaim();
+      } catch (StorageException.Full e) {
+        if (!mayStop) {
+          throw e;
+        }
+      }
+    };
   }
 
   private void race(Step.Race race) {
@@ -248,7 +263,7 @@ final class Execution {
         switch (race.rival()) {
           case READERS -> new Readers(engine(), now);
           // Each reclaim may write all data to the trace.
-          case RECLAIMER -> new Reclaimer(engine(), trace == null ? 200 : 1);
+          case RECLAIMER -> new Reclaimer(reclaiming(), trace == null ? 200 : 1);
         }) {
       rivals = started;
       for (Step step : race.steps()) {

@@ -2,7 +2,6 @@
 package io.cairn.conformancetests.explore;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.cairn.spi.storage.StorageEngine;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 
@@ -16,13 +15,13 @@ final class Reclaimer implements Rivals {
   /** Set by the writer, and read by the reclaiming thread. */
   private volatile boolean closed;
 
-  Reclaimer(StorageEngine engine, int callsPerStep) {
+  Reclaimer(Runnable reclaim, int callsPerStep) {
     this.callsPerStep = callsPerStep;
     task =
         new Task(() -> {
           for (wanted.acquireUninterruptibly(); !closed; wanted.acquireUninterruptibly()) {
             begun.release();
-            engine.reclaim();
+            reclaim.run();
           }
         });
   }

@@ -39,6 +39,8 @@ public interface StorageEngine extends AutoCloseable {
   /**
    * Returns unused space to the file system, as far as the engine can do so online (S10). The call
    * blocks until it is done, which may take a long time.
+   *
+   * @throws StorageException.Full if it has stopped for a short disk or an open view
    */
   void reclaim();
 

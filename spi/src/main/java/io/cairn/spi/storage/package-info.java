@@ -34,10 +34,12 @@
  *       throws {@link io.cairn.spi.storage.StorageException.InUse}.
  *   <li>S10 Space freed by deletions is reused without blocking reads or commits; {@link
  *       io.cairn.spi.storage.StorageEngine#reclaim} may return it to the file system while the
- *       engine serves. The engine frees that space by itself, because only an operator or a nearly
- *       full store causes a reclaim. It may take time, and keep a bounded amount of garbage.
- *       Deleted entries must stop counting in {@link io.cairn.spi.storage.StorageSize#inUseBytes}
- *       even if no commit follows.
+ *       engine serves. The engine frees that space by itself, because only an operator causes a
+ *       reclaim. It may take time, and keep a bounded amount of garbage. Deleted entries must stop
+ *       counting in {@link io.cairn.spi.storage.StorageSize#inUseBytes} even if no commit follows.
+ *       A reclaim should not fill the disk. It may stop with {@link
+ *       io.cairn.spi.storage.StorageException.Full} if the disk is short, or if an open view would
+ *       make the files grow; the engine then stays usable.
  *   <li>S11 Close waits for a running commit or barrier; all later calls are refused. The engine
  *       may also refuse to complete a running {@link io.cairn.spi.storage.StorageEngine#reclaim}.
  *       Callers close their views and cursors first. Closing twice is harmless. Closing without a

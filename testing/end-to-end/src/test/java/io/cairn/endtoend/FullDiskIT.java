@@ -135,7 +135,7 @@ final class FullDiskIT {
 
       Throwable failure = catchThrowable(engine::reclaim);
 
-      assertThat(failure == null || failure instanceof StorageException.Full).isTrue();
+      assertThat(failure).isInstanceOf(StorageException.Full.class).hasMessageContaining("MiB");
       engine.commit(batch(records));
       engine.barrier();
       assertThat(count(engine)).isEqualTo(records + 1);

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.backendlmdb;
+
+import static io.cairn.backendlmdb.PackingGuard.GROWTH_BYTES;
+import static io.cairn.backendlmdb.PackingGuard.RESERVE_BYTES;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cairn.spi.storage.Mutation;
+import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.storage.StorageException;
+import io.cairn.spi.storage.StorageOptions;
+import io.cairn.spi.storage.StorageView;
+import io.cairn.spi.storage.Table;
+import io.cairn.spi.store.Bytes;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("slow")
+final class PackingGuardTest {
+  private static final Table TABLE = new Table("records", Table.KeyOrder.ASCENDING);
+  private static final int ROWS = 48_000;
+  private static final Bytes VALUE = Bytes.of(new byte[900]);
+
+  @TempDir Path directory;
+  @TempDir Path natives;
+
+  @Test
+  void stepNeedsTheReserve() {
+    PackingGuard guard = new PackingGuard(directory, Duration.ZERO);
+
+    assertThat(guard.admitsStep(0, RESERVE_BYTES)).isTrue();
+    assertThatThrownBy(() -> guard.admitsStep(0, RESERVE_BYTES - 1))
+        .isInstanceOf(StorageException.Full.class)
+        .hasMessageContainingAll(directory.toString(), "31 MiB");
+  }
+
+  @Test
+  void oldViewStopsPackingBeforeTheFilesGrowMuch() {
+    try (StorageEngine engine = thinned(Duration.ZERO)) {
+      long sparse = engine.size().inUseBytes();
+      long before = engine.size().allocatedBytes();
+
+      try (StorageView _ = engine.view()) {
+        assertThatThrownBy(engine::reclaim)
+            .isInstanceOf(StorageException.Full.class)
+            .hasMessageContaining("backup");
+        assertThat(engine.size().allocatedBytes()).isLessThan(before + GROWTH_BYTES * 3 / 2);
+      }
+      engine.commit(List.of(new Mutation.Put(TABLE, key(ROWS), VALUE)));
+      engine.reclaim();
+
+      assertThat(engine.size().inUseBytes()).isLessThan(sparse * 4 / 5);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void packingWaitsUntilTheViewIsClosedOrTheMemberStops(boolean stops) throws Exception {
+    try (StorageEngine engine = thinned(Duration.ofMinutes(5))) {
+      long sparse = engine.size().inUseBytes();
+      FutureTask<Void> reclaim = new FutureTask<>(engine::reclaim, null);
+
+      try (StorageView _ = engine.view()) {
+        Thread packer = Thread.ofPlatform().start(reclaim);
+        while (packer.getState() != Thread.State.TIMED_WAITING) {
+          assertThat(reclaim).isNotDone();
+        }
+        if (stops) {
+          engine.stopReclaiming();
+          reclaim.get();
+        }
+      }
+      reclaim.get();
+
+      assertThat(engine.size().inUseBytes() < sparse * 4 / 5).as("packed").isEqualTo(!stops);
+    }
+  }
+
+  /** Returns an engine whose pages are three quarters full, and that has few free pages. */
+  private StorageEngine thinned(Duration timeout) {
+    StorageOptions options = new StorageOptions(directory, List.of(TABLE), 16 << 20, natives);
+    StorageEngine engine = new LmdbBackend().open(options);
+    engine.commit(
+        IntStream.range(0, ROWS)
+            .<Mutation>mapToObj(i -> new Mutation.Put(TABLE, key(i), VALUE))
+            .toList());
+    for (int first = 0; first < ROWS; first += 1000) {
+      engine.commit(
+          IntStream.range(first, first + 1000)
+              .filter(i -> i % 4 == 0)
+              .<Mutation>mapToObj(i -> new Mutation.Delete(TABLE, key(i)))
+              .toList());
+    }
+    engine.barrier();
+    engine.close();
+    return LmdbEngine.open(options, LmdbEnvironment.MAP_BYTES_WANTED, timeout);
+  }
+
+  private static Bytes key(int number) {
+    return Bytes.utf8(Integer.toString(10_000_000 + number));
+  }
+}
