@@ -22,6 +22,11 @@ record BlockSampler(RocksDB database, ColumnFamilyHandle family) {
   private static final byte[] EMPTY = {};
 
   /** The size of the table's current files. */
+  long fileBytes() throws RocksDBException {
+    return database.getLongProperty(family, "rocksdb.live-sst-files-size");
+  }
+
+  /** The end of the offsets, which is about {@link #fileBytes}. It may read the files' indexes. */
   long bytes() {
     return bytesBetween(EMPTY, RocksDbEngine.ABOVE_ALL_KEYS);
   }

@@ -12,6 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -21,12 +22,16 @@ import org.rocksdb.RocksDBException;
  *
  * <p>RocksDB takes each deleted record to be of average size, and looks at its files only when they
  * change. It can therefore keep any amount of garbage. The sweeper samples each table by bytes. If
- * too many samples are garbage, it merges the files that hold them, one key at a time. It keeps no
- * state, so it also finds what was deleted before a restart.
+ * too many samples are garbage, it merges the files that hold them, one key at a time. It stores
+ * nothing, so it also finds what was deleted before a restart.
+ *
+ * <p>The garbage that it tolerates must not count toward the quota, so {@link #liveBytes} leaves it
+ * out.
  */
 @ThreadSafe
 final class GarbageSweeper implements MetricSource {
-  private static final int SAMPLES = 100;
+  /** This many samples determine the garbage to about one percent of the table. */
+  private static final int SAMPLES = 400;
 
   /**
    * Garbage is tolerated up to this many samples, because a merge also rewrites the live records.
@@ -47,7 +52,7 @@ final class GarbageSweeper implements MetricSource {
   }
 
   private final RocksDB database;
-  private final List<ColumnFamilyHandle> families;
+  private final List<Tally> tallies;
   private final Merger merger;
   private final Semaphore requests = new Semaphore(0);
   private final CountDownLatch stopping = new CountDownLatch(1);
@@ -60,7 +65,8 @@ final class GarbageSweeper implements MetricSource {
 
   GarbageSweeper(RocksDB database, List<ColumnFamilyHandle> families, Merger merger) {
     this.database = database;
-    this.families = families;
+    this.tallies =
+        families.stream().map(each -> new Tally(new BlockSampler(database, each))).toList();
     this.merger = merger;
     Thread.ofPlatform().daemon().name("rocksdb-sweeper").start(this::work);
   }
@@ -68,6 +74,15 @@ final class GarbageSweeper implements MetricSource {
   /** Asks for a sweep, because deletions may have reached the files. */
   void request() {
     requests.release();
+  }
+
+  /** The size of the current files without the garbage that the sweeper tolerates. */
+  long liveBytes() throws RocksDBException {
+    long bytes = 0;
+    for (Tally tally : tallies) {
+      bytes += tally.liveBytes();
+    }
+    return bytes;
   }
 
   /** Returns when the sweeper has stopped using the database. Cancel its merges first. */
@@ -91,18 +106,12 @@ final class GarbageSweeper implements MetricSource {
 
   private void work() {
     try {
+      // Until the first request, the sweeper only measures the garbage of earlier runs.
+      sweep(false);
       do {
         requests.acquire();
         requests.drainPermits();
-        for (ColumnFamilyHandle family : families) {
-          try {
-            sweep(new BlockSampler(database, family));
-          } catch (RocksDBException | StorageException _) {
-            // A failed merge also fails the next commit, and reads report damage themselves.
-            failures.increment();
-            request();
-          }
-        }
+        sweep(true);
       } while (pause(PAUSE_MILLIS));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
@@ -111,11 +120,22 @@ final class GarbageSweeper implements MetricSource {
     }
   }
 
-  private void sweep(BlockSampler table) throws RocksDBException, InterruptedException {
-    List<byte[]> garbage = findExcessGarbage(table);
-    if (garbage.isEmpty() || !awaitOpenViews()) {
-      return;
+  private void sweep(boolean mayMerge) {
+    for (Tally tally : tallies) {
+      try {
+        List<byte[]> garbage = findExcessGarbage(tally);
+        if (mayMerge && !garbage.isEmpty() && awaitOpenViews(() -> true)) {
+          merge(tally.table, garbage);
+        }
+      } catch (RocksDBException | StorageException _) {
+        // A failed merge also fails the next commit, and reads report damage themselves.
+        failures.increment();
+        request();
+      }
     }
+  }
+
+  private void merge(BlockSampler table, List<byte[]> garbage) throws RocksDBException {
     for (byte[] key : garbage) {
       if (isRunning() && table.isGarbage(key)) {
         merges.increment();
@@ -127,13 +147,12 @@ final class GarbageSweeper implements MetricSource {
     }
   }
 
-  private List<byte[]> findExcessGarbage(BlockSampler table) throws RocksDBException {
-    long stride = table.bytes() / SAMPLES;
-    if (stride * SAMPLES < GARBAGE_BYTES_MIN) {
-      return List.of();
-    }
+  private List<byte[]> findExcessGarbage(Tally tally) throws RocksDBException {
+    BlockSampler table = tally.table;
+    long bytes = table.fileBytes();
+    long stride = bytes < GARBAGE_BYTES_MIN ? 0 : table.bytes() / SAMPLES;
     List<byte[]> garbage = new ArrayList<>();
-    for (int i = 0; i < SAMPLES && isRunning(); i++) {
+    for (int i = 0; i < SAMPLES && stride > 0 && isRunning(); i++) {
       long offset = i * stride + random.nextLong(stride);
       if (offset >= table.bytes()) {
         request(); // One of RocksDB's own merges has moved the offsets meanwhile.
@@ -144,6 +163,7 @@ final class GarbageSweeper implements MetricSource {
         garbage.add(key);
       }
     }
+    tally.measured(bytes, Math.min(garbage.size(), GARBAGE_SAMPLES_MAX) * stride);
     boolean isExcess =
         garbage.size() > GARBAGE_SAMPLES_MAX && garbage.size() * stride >= GARBAGE_BYTES_MIN;
     return isExcess ? garbage : List.of();
@@ -151,24 +171,52 @@ final class GarbageSweeper implements MetricSource {
 
   /**
    * Waits for the views that may still read the garbage, because a merge would keep it for them.
-   * Returns false if the sweeper was stopped.
+   * Returns false if the sweeper was stopped, or {@code keepsWaiting} has become false.
    */
-  private boolean awaitOpenViews() throws RocksDBException, InterruptedException {
+  boolean awaitOpenViews(BooleanSupplier keepsWaiting) throws RocksDBException {
     long latest = database.getLatestSequenceNumber();
     do {
       long oldest = database.getLongProperty("rocksdb.oldest-snapshot-sequence");
       if (oldest == 0 || oldest >= latest) {
         return true;
       }
-    } while (pause(VIEW_POLL_MILLIS));
+    } while (keepsWaiting.getAsBoolean() && pause(VIEW_POLL_MILLIS));
     return false;
   }
 
-  private boolean pause(long millis) throws InterruptedException {
-    return !stopping.await(millis, TimeUnit.MILLISECONDS);
+  private boolean pause(long millis) {
+    try {
+      return !stopping.await(millis, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
   }
 
   private boolean isRunning() {
     return stopping.getCount() > 0;
+  }
+
+  /** The tolerated garbage of one table. */
+  private static final class Tally {
+    private final BlockSampler table;
+    private long fileBytes;
+    private long garbageBytes;
+
+    Tally(BlockSampler table) {
+      this.table = table;
+    }
+
+    synchronized void measured(long files, long garbage) {
+      fileBytes = files;
+      garbageBytes = garbage;
+    }
+
+    /** If the files have shrunk since the last call, a merge has removed that much garbage. */
+    synchronized long liveBytes() throws RocksDBException {
+      long now = table.fileBytes();
+      measured(now, Math.max(0, garbageBytes - Math.max(0, fileBytes - now)));
+      return now - garbageBytes;
+    }
   }
 }

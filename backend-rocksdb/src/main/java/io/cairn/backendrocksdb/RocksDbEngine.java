@@ -16,10 +16,9 @@ import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.storage.Table;
 import io.cairn.spi.storage.files.DirectoryLock;
 import io.cairn.spi.store.Bytes;
-import java.io.IOException;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -28,8 +27,10 @@ import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileMetaData;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 
@@ -52,6 +53,8 @@ final class RocksDbEngine implements StorageEngine, MetricSource {
    * log.
    */
   private static final long MERGE_RESERVE_BYTES = 32 << 20;
+
+  private static final Duration VIEW_TIMEOUT = Duration.ofSeconds(10);
 
   static {
     Arrays.fill(ABOVE_ALL_KEYS, (byte) 0xff);
@@ -101,7 +104,9 @@ final class RocksDbEngine implements StorageEngine, MetricSource {
     this.database = database;
     this.allFamilies = allFamilies;
     this.families = families;
-    this.sweeper = new GarbageSweeper(database, allFamilies, this::mergeFilesOf);
+    this.sweeper =
+        new GarbageSweeper(
+            database, allFamilies, (family, key) -> merge(family, key, key, settings.merges));
   }
 
   static RocksDbEngine open(StorageOptions options) {
@@ -253,19 +258,15 @@ final class RocksDbEngine implements StorageEngine, MetricSource {
     }
   }
 
-  private void mergeFilesOf(ColumnFamilyHandle family, byte[] key) throws RocksDBException {
-    long live = database.getLongProperty(family, "rocksdb.live-sst-files-size");
-    requireRoom(Math.min(live, settings.mergeBytes), usableBytes(), directory);
-    database.compactRange(family, key, key, settings.merges);
+  private void merge(ColumnFamilyHandle family, byte[] from, byte[] to, CompactRangeOptions how)
+      throws RocksDBException {
+    requireRoom(database.getLongProperty(family, "rocksdb.live-sst-files-size"));
+    database.compactRange(family, from, to, how);
   }
 
-  private long usableBytes() {
-    try {
-      return Files.getFileStore(directory).getUsableSpace();
-    } catch (IOException e) {
-      throw new StorageException.Failed(
-          "cannot determine the free space of '" + directory + "'", e);
-    }
+  private void requireRoom(long bytes) {
+    requireRoom(
+        Math.min(bytes, settings.mergeBytes), directory.toFile().getUsableSpace(), directory);
   }
 
   @Override
@@ -279,8 +280,7 @@ final class RocksDbEngine implements StorageEngine, MetricSource {
     try {
       long memory = database.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables");
       long files = database.getAggregatedLongProperty("rocksdb.total-sst-files-size");
-      long live = database.getAggregatedLongProperty("rocksdb.estimate-live-data-size");
-      return new StorageSize(memory + files, memory + Math.min(files, live));
+      return new StorageSize(memory + files, memory + Math.min(files, sweeper.liveBytes()));
     } catch (RocksDBException e) {
       throw RocksDbFailures.of("determine the size", directory, e);
     } finally {
@@ -289,8 +289,8 @@ final class RocksDbEngine implements StorageEngine, MetricSource {
   }
 
   /**
-   * Merges all levels into the last level, which removes deleted records and their tombstones. The
-   * rate limit for background writes applies.
+   * Removes all deleted records that no view can read, and their tombstones. The rate limit for
+   * background writes applies.
    */
   @Override
   public void reclaim() {
@@ -298,13 +298,18 @@ final class RocksDbEngine implements StorageEngine, MetricSource {
     try {
       lifecycle.pin();
       try {
-        long live = database.getAggregatedLongProperty("rocksdb.estimate-live-data-size");
-        // The merge works in steps, but an open cursor retains all files that it replaces.
-        requireRoom(live, usableBytes(), directory);
-        for (ColumnFamilyHandle family : allFamilies) {
-          lifecycle.requireUsable(); // The engine may have been closed meanwhile.
-          database.compactRange(family, null, null, settings.merges);
+        // A merge keeps what a view can read. In a small store, merging again costs little.
+        if (size().allocatedBytes() > RocksDbSettings.MERGE_BYTES_MAX) {
+          long begun = System.nanoTime();
+          sweeper.awaitOpenViews(() ->
+              !settings.merges.canceled() && System.nanoTime() - begun < VIEW_TIMEOUT.toNanos());
         }
+        requireRoom(database.getAggregatedLongProperty("rocksdb.size-all-mem-tables"));
+        database.flush(settings.flushes, allFamilies);
+        for (ColumnFamilyHandle family : allFamilies) {
+          reclaim(family);
+        }
+        sweeper.request(); // Its estimate of the garbage is outdated.
       } catch (RocksDBException e) {
         lifecycle.requireUsable(); // A merge cancelled by close is not a failure.
         if (!settings.merges.canceled()) {
@@ -319,6 +324,32 @@ final class RocksDbEngine implements StorageEngine, MetricSource {
   }
 
   /**
+   * Merges one file's range at a time, so that the free space is checked between the steps. One
+   * call for the whole table would rewrite files without garbage, or with {@code kForceOptimized}
+   * end at the first files that it has written itself (RocksDB's issue 12702).
+   */
+  private void reclaim(ColumnFamilyHandle family) throws RocksDBException {
+    for (SstFileMetaData file : files(family)) {
+      lifecycle.requireUsable(); // The engine may have been closed meanwhile.
+      merge(family, file.smallestKey(), file.largestKey(), settings.mergesDown);
+    }
+    for (SstFileMetaData file : files(family)) {
+      // A merge clears the sequence number of each record that is older than all views. A file
+      // without such numbers thus has no tombstone, and only one version of each key.
+      if (file.largestSeqno() > 0) {
+        merge(family, file.smallestKey(), file.largestKey(), settings.merges);
+      }
+    }
+  }
+
+  /** Lists the last level first, because a newer file may span the whole table. */
+  private List<SstFileMetaData> files(ColumnFamilyHandle family) {
+    return database.getColumnFamilyMetaData(family).levels().reversed().stream()
+        .flatMap(level -> level.files().stream())
+        .toList();
+  }
+
+  /**
    * Throws if a manual RocksDB compaction could fill the disk. A compaction writes new files before
    * it removes the old ones. If the disk filled up, RocksDB would refuse every later commit, even
    * if there were enough space for that commit.
@@ -327,8 +358,8 @@ final class RocksDbEngine implements StorageEngine, MetricSource {
     long needed = liveBytes + liveBytes / 4 + MERGE_RESERVE_BYTES;
     if (usableBytes < needed) {
       String message =
-          ("reclaiming space in '%s' temporarily needs up to %d MiB, but only %d MiB are "
-                  + "free; free space on its file system first")
+          ("stopped reclaiming space in '%s': a merge needs up to %d MiB, but only %d MiB are "
+                  + "free; free space on its file system, then defragment again")
               .formatted(directory, needed >> 20, usableBytes >> 20);
       throw new StorageException.Full(
           message, new FileSystemException(directory.toString(), null, "too little space"));
@@ -339,7 +370,7 @@ final class RocksDbEngine implements StorageEngine, MetricSource {
   public void stopReclaiming() {
     lifecycle.pin();
     try {
-      settings.merges.setCanceled(true);
+      settings.cancelMerges();
     } finally {
       lifecycle.unpin();
     }
@@ -351,7 +382,7 @@ final class RocksDbEngine implements StorageEngine, MetricSource {
   }
 
   private void stopWork() {
-    settings.merges.setCanceled(true);
+    settings.cancelMerges();
     sweeper.stop();
     reclaiming.lock();
     try {

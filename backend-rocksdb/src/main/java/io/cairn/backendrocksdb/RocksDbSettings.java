@@ -69,7 +69,7 @@ final class RocksDbSettings implements AutoCloseable {
    * The input of one merge. RocksDB cuts a file of deletions so that it overlaps no more than this
    * in the next level. Flushed files are not cut, so this is also the size of the level below them.
    */
-  private static final long MERGE_BYTES_MAX = 64 << 20;
+  static final long MERGE_BYTES_MAX = 64 << 20;
 
   /** An engine with very little memory also has smaller merges. */
   private static final int WRITE_BUFFERS_PER_MERGE_MAX = 16;
@@ -129,6 +129,9 @@ final class RocksDbSettings implements AutoCloseable {
    */
   final CompactRangeOptions merges;
 
+  /** Like {@link #merges}, but a file of the last level is rewritten only to take in newer ones. */
+  final CompactRangeOptions mergesDown;
+
   RocksDbSettings(long memoryBytesMax, int openFilesMax) {
     writeBufferBytes = writeBufferBytes(memoryBytesMax);
     mergeBytes = Math.min(MERGE_BYTES_MAX, WRITE_BUFFERS_PER_MERGE_MAX * writeBufferBytes);
@@ -176,14 +179,24 @@ final class RocksDbSettings implements AutoCloseable {
     writes = own(new WriteOptions()).setDisableWAL(true);
     writesWithoutStall = own(new WriteOptions(writes)).setNoSlowdown(true);
     flushes = own(new FlushOptions()).setWaitForFlush(true).setAllowWriteStall(true);
-    merges =
-        own(new CompactRangeOptions())
-            .setExclusiveManualCompaction(false)
-            .setAllowWriteStall(false)
-            .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized)
-            // Initialize the cancellation flag now. A manual compaction can be cancelled only if
-            // the flag exists before the compaction begins.
-            .setCanceled(false);
+    merges = merging(BottommostLevelCompaction.kForceOptimized);
+    mergesDown = merging(BottommostLevelCompaction.kSkip);
+  }
+
+  private CompactRangeOptions merging(BottommostLevelCompaction lastLevel) {
+    return own(new CompactRangeOptions())
+        .setExclusiveManualCompaction(false)
+        .setAllowWriteStall(false)
+        .setBottommostLevelCompaction(lastLevel)
+        // Initialize the cancellation flag now. A manual compaction can be cancelled only if the
+        // flag exists before the compaction begins.
+        .setCanceled(false);
+  }
+
+  /** Cancels the running merges of the engine and all later ones, but not RocksDB's own. */
+  void cancelMerges() {
+    merges.setCanceled(true);
+    mergesDown.setCanceled(true);
   }
 
   /** Applies or lifts the rate limit for background writes. */

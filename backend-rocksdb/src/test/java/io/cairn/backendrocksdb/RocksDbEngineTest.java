@@ -263,13 +263,18 @@ final class RocksDbEngineTest {
         engine.commit(List.of(new Mutation.Put(TABLE, key(i), largeValue(i))));
       }
       engine.barrier();
-      engine.reclaim(); // to the last level, where the next one rewrites everything
+      engine.reclaim();
     }
 
     boolean cancelled = false;
     for (int attempt = 0; attempt < MERGES_MAX && !cancelled; attempt++) {
-      List<Path> before = dataFiles(temporary);
       StorageEngine engine = openForLargeValues();
+      // These deletions span all files, so the merge rewrites everything.
+      engine.commit(
+          List.of(
+              new Mutation.Delete(TABLE, key(0)), new Mutation.Delete(TABLE, key(LARGE_VALUES))));
+      engine.barrier();
+      List<Path> before = dataFiles(temporary);
       RocksDB database = database(engine);
       FutureTask<Void> reclaiming = new FutureTask<>(engine::reclaim, null);
       Thread.ofPlatform().start(reclaiming);
@@ -374,7 +379,7 @@ final class RocksDbEngineTest {
    * A merge that filled the disk would stop all writes, so the engine refuses the merge in advance.
    */
   @Test
-  void mergeNeedsRoomForAllData() {
+  void mergeNeedsRoomForItsOutput() {
     long live = 1 << 30;
 
     assertThatCode(() -> RocksDbEngine.requireRoom(live, 2 * live, temporary))
@@ -516,7 +521,9 @@ final class RocksDbEngineTest {
   void stoppedReclaimingMergesNothingAndLeavesTheEngineUsable() throws Exception {
     Path directory = stored();
     try (StorageEngine engine = open(directory)) {
-      engine.reclaim(); // The next call would rewrite every file.
+      engine.reclaim();
+      engine.commit(List.of(new Mutation.Delete(TABLE, key(0))));
+      engine.barrier();
       List<Path> before = dataFiles(directory);
 
       engine.stopReclaiming();

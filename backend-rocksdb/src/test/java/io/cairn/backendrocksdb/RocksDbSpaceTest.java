@@ -16,11 +16,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -120,6 +120,100 @@ final class RocksDbSpaceTest {
   }
 
   @Test
+  void oneReclaimRemovesTheGarbageThatAViewHasRetained() {
+    try (StorageEngine engine = open()) {
+      fill(engine, _ -> 1000);
+      engine.reclaim();
+      long full = fileBytes();
+      try (StorageView _ = engine.view()) {
+        delete(engine, number -> number >= 15_000 && number < 16_000);
+        engine.reclaim();
+      }
+      delete(engine, number -> number < 8000 && number % 500 == 0);
+
+      engine.reclaim();
+
+      awaitFilesBelow(full * 96 / 100);
+    }
+  }
+
+  @Test
+  void reclaimRewritesOnlyTheFilesWithGarbage() {
+    try (StorageEngine engine = open()) {
+      fill(engine, _ -> 1000);
+      engine.reclaim();
+      List<File> before = files();
+      delete(engine, number -> number >= 10_000 && number < 10_100);
+
+      engine.reclaim();
+
+      List<File> written = files().stream().filter(file -> !before.contains(file)).toList();
+      assertThat(written.stream().mapToLong(File::length).sum()).isBetween(1L, fileBytes() / 4);
+    }
+  }
+
+  @Test
+  void reclaimOfALargeStoreWaitsForAnOldView() throws Exception {
+    try (StorageEngine engine = open()) {
+      fill(engine, _ -> 4000);
+      long full = fileBytes();
+      FutureTask<Void> reclaim = new FutureTask<>(engine::reclaim, null);
+
+      try (StorageView _ = engine.view()) {
+        delete(engine, number -> number < RECORDS / 20);
+        Thread reclaimer = Thread.ofPlatform().start(reclaim);
+        while (reclaimer.getState() != Thread.State.TIMED_WAITING) {
+          assertThat(reclaim).isNotDone();
+        }
+      }
+      reclaim.get();
+
+      awaitFilesBelow(full * 96 / 100);
+    }
+  }
+
+  @Test
+  void newFilesCountAsInUseAlthoughTheyOverlapOldOnes() {
+    try (StorageEngine engine = open()) {
+      fill(engine, _ -> 1000);
+      engine.reclaim();
+      long before = engine.size().inUseBytes();
+      byte[] value = new byte[200_000];
+      new SplittableRandom(2).nextBytes(value);
+
+      engine.commit(
+          List.of(
+              new Mutation.Delete(TABLE, key(0)),
+              new Mutation.Put(TABLE, key(RECORDS), Bytes.of(value))));
+      engine.barrier();
+
+      assertThat(engine.size().inUseBytes()).isGreaterThan(before + value.length / 2);
+    }
+  }
+
+  @Test
+  void toleratedGarbageStopsCountingAlsoAfterARestart() {
+    long full;
+    try (StorageEngine engine = open()) {
+      fill(engine, _ -> 1000);
+      engine.reclaim();
+      full = engine.size().inUseBytes();
+
+      delete(engine, number -> number >= 3000 && number < 3000 + RECORDS * 7 / 100);
+
+      assertThat(awaitInUseBelow(engine, full * 94 / 100)).isGreaterThan(full * 92 / 100);
+    }
+    try (StorageEngine engine = open()) {
+      assertThat(awaitInUseBelow(engine, full * 94 / 100)).isGreaterThan(full * 92 / 100);
+      assertThat(fileBytes()).as("nothing is merged").isGreaterThan(full * 99 / 100);
+
+      engine.reclaim();
+
+      assertThat(engine.size().inUseBytes()).isBetween(full * 92 / 100, full * 94 / 100);
+    }
+  }
+
+  @Test
   void samplesAreRecordsInProportionToTheirSize() throws RocksDBException {
     try (RocksDbEngine engine = (RocksDbEngine) open()) {
       fill(engine, number -> isLarge(number) ? 100_000 : 500);
@@ -196,8 +290,22 @@ final class RocksDbSpaceTest {
     return peak;
   }
 
+  private static long awaitInUseBelow(StorageEngine engine, long bytesMax) {
+    long begun = System.nanoTime();
+    long bytes;
+    while ((bytes = engine.size().inUseBytes()) >= bytesMax) {
+      assertThat(System.nanoTime() - begun)
+          .as("the wait with %d bytes", bytes)
+          .isLessThan(DEADLINE_NANOS);
+    }
+    return bytes;
+  }
+
   private long fileBytes() {
-    File[] files = directory.toFile().listFiles((_, name) -> name.endsWith(".sst"));
-    return Stream.of(files).mapToLong(File::length).sum();
+    return files().stream().mapToLong(File::length).sum();
+  }
+
+  private List<File> files() {
+    return List.of(directory.toFile().listFiles((_, name) -> name.endsWith(".sst")));
   }
 }
