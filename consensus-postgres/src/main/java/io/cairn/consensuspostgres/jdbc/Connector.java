@@ -9,10 +9,12 @@ import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.ZoneOffset;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.TimeZone;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
 
 /** Opens JDBC connections. It reads passwords, certificates and addresses anew for each of them. */
@@ -41,10 +43,9 @@ final class Connector {
             ScopedValue.where(TrackedSockets.OWNER, sockets)
                 .where(TrackedSockets.ADDRESS, new InetSocketAddress(address, host.port()))
                 .where(TlsSockets.PROVIDER, database.tls())
-                .call(() -> new Driver().connect(database.url().jdbcUrl(host), properties));
+                .call(() -> connect(database.url().jdbcUrl(host), properties));
         return Objects.requireNonNull(opened, "the JDBC driver accepts the generated URL");
       } catch (SQLException e) {
-        explainTimeZone(e);
         if (!String.valueOf(e.getSQLState()).startsWith(CONNECTION_EXCEPTION_CLASS)) {
           throw e;
         }
@@ -78,14 +79,33 @@ final class Connector {
     }
   }
 
-  /** The driver sends the time zone of the process with each login, and has no setting for it. */
-  private static void explainTimeZone(SQLException error) {
-    if (INVALID_PARAMETER_VALUE.equals(error.getSQLState())
-        && String.valueOf(error.getMessage()).contains("TimeZone")) {
-      throw new JournalException(
-          "the server does not know the member's time zone '%s'; start the member with TZ=UTC"
-              .formatted(TimeZone.getDefault().getID()),
-          error);
+  private static @Nullable Connection connect(String url, Properties properties)
+      throws SQLException {
+    try {
+      return new Driver().connect(url, properties);
+    } catch (SQLException e) {
+      if (INVALID_PARAMETER_VALUE.equals(e.getSQLState())
+          && String.valueOf(e.getMessage()).contains("TimeZone")) {
+        return connectWithOffset(url, properties);
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * The driver sends the JVM's default time zone with each login, and has no setting for it. Every
+   * server knows an offset from UTC, so that is the default during this login. Unlike UTC itself,
+   * the offset leaves the local time of other threads unchanged.
+   */
+  private static synchronized @Nullable Connection connectWithOffset(
+      String url, Properties properties) throws SQLException {
+    TimeZone zone = TimeZone.getDefault();
+    int seconds = zone.getOffset(System.currentTimeMillis()) / 1000;
+    TimeZone.setDefault(TimeZone.getTimeZone(ZoneOffset.ofTotalSeconds(seconds)));
+    try {
+      return new Driver().connect(url, properties);
+    } finally {
+      TimeZone.setDefault(zone);
     }
   }
 }

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.consensuspostgres.journal.Client;
 import io.cairn.consensuspostgres.journal.Journal;
+import java.util.TimeZone;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +48,18 @@ final class ServerCheckIT {
 
     assertThat(client.write("x").index()).isEqualTo(1);
     assertThat(journals.logged).singleElement().asString().contains("pg_stat_activity");
+  }
+
+  @Test
+  void timeZoneThatTheServerLacksStopsNoLogin() throws Exception {
+    TimeZone original = TimeZone.getDefault();
+    TimeZone.setDefault(TimeZone.getTimeZone("JST"));
+    try {
+      assertThat(journals.client(server, 1).write("x").index()).isEqualTo(1);
+      assertThat(TimeZone.getDefault().getID()).isEqualTo("JST");
+    } finally {
+      TimeZone.setDefault(original);
+    }
   }
 
   @Test

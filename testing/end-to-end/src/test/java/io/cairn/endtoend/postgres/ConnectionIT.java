@@ -11,7 +11,6 @@ import io.cairn.consensuspostgres.jdbc.PostgresServer;
 import io.cairn.consensuspostgres.journal.Journal;
 import io.cairn.distribution.config.Configuration;
 import io.cairn.endtoend.Concurrent;
-import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.ServerProcess;
 import io.cairn.endtoend.ServerProcess.Ended;
 import io.cairn.environment.JsonEventLog;
@@ -25,7 +24,6 @@ import io.cairn.tls.PemTlsProvider;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -185,28 +183,6 @@ final class ConnectionIT {
       assertThat(
               server.query("SELECT usename FROM pg_stat_activity WHERE application_name = 'named'"))
           .isEqualTo("cairn");
-    }
-  }
-
-  @Test
-  void timeZoneThatTheServerLacksIsNamedWithItsRemedy() throws Exception {
-    List<String> command =
-        List.of(
-            "env",
-            "TZ=JST",
-            "HOME=" + folder,
-            ServerProcess.launcher().toString(),
-            "--data-dir=" + folder.resolve("zone"),
-            "--listen-client-urls=http://127.0.0.1:0",
-            "--advertise-client-urls=http://127.0.0.1:0",
-            "--listen-peer-urls=http://127.0.0.1:0",
-            "--consensus=postgres",
-            "--postgres-url=" + PostgresServer.url(server.address()));
-
-    try (ServerProcess member = ServerProcess.prepare(command, 0, folder.resolve("zone.log"))) {
-      member.launch();
-
-      Eventually.holds("the advice", Duration.ofSeconds(60), () -> member.log().contains("TZ=UTC"));
     }
   }
 
