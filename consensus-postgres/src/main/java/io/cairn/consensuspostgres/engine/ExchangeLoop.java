@@ -64,6 +64,7 @@ final class ExchangeLoop {
   private final Lineage lineage;
   private final Election election;
   private final Snapshots snapshots;
+  private final WriteThrottle throttle;
 
   private long sequence;
   private boolean inFlight;
@@ -131,7 +132,10 @@ final class ExchangeLoop {
             applier,
             environment,
             snapshotLane,
-            options.snapshotBytesPerSecondMax());
+            options.snapshotBytesPerSecondMax(),
+            chunkBytes -> lane.execute(() -> grantWrites(chunkBytes)));
+    throttle =
+        new WriteThrottle(options.heartbeatMillis() * NANOS_PER_MILLI, environment.time().nanos());
     housekeeping =
         new Housekeeping(
             journal, snapshots, attendance, delivery, environment, lane, policy, electionNanos);
@@ -189,6 +193,19 @@ final class ExchangeLoop {
     advance();
   }
 
+  /** Called when the upload of a snapshot is overdue, and allows only this many further bytes. */
+  void granted(int bytes) {
+    throttle.grant(bytes, environment.time().nanos());
+    advance();
+  }
+
+  private void grantWrites(int chunkBytes) {
+    Configuration members = applier.point().configuration();
+    int bytes = UploadPacer.grantBytes(chunkBytes, members.voters().size());
+    tellOthers(members, ByteBuffer.allocate(Integer.BYTES).putInt(bytes));
+    granted(bytes);
+  }
+
   void transfer(long to, CompletableFuture<Void> done) {
     if (stopped) {
       done.completeExceptionally(new ConsensusException(Kind.STOPPED, "the member has stopped"));
@@ -239,7 +256,10 @@ final class ExchangeLoop {
       return new Request.Append(founders.size(), BatchFormat.encode(founders), true, 0, 0);
     }
     Request.Append campaign = election.campaign(known, applier.point());
-    return campaign != null || !proposals.hasSendable() ? campaign : proposals.send(sequence + 1);
+    long allowed = throttle.allowedBytes(environment.time().nanos());
+    return campaign != null || !proposals.hasSendable() || allowed <= 0
+        ? campaign
+        : proposals.send(sequence + 1, allowed);
   }
 
   private void exchange(Request.@Nullable Append append, int bytesMax) {
@@ -248,6 +268,7 @@ final class ExchangeLoop {
     reads.exchangeBegins();
     if (append != null) {
       metrics.appendedBytes.add(append.data().length());
+      throttle.sent(append.data().length());
     }
     long begun = environment.time().nanos();
     Request request =
@@ -338,7 +359,8 @@ final class ExchangeLoop {
     }
     reads.complete(confirmed.index());
     if (response.receipt().sequence() == sequence) {
-      hintOthers(applied.configuration(), confirmed.index());
+      tellOthers(
+          applied.configuration(), ByteBuffer.allocate(Long.BYTES).putLong(confirmed.index()));
     }
     // A closed segment is soon dropped. A member that lost its entries in a crash would depend on
     // the snapshot, which a diverged leader may have stored.
@@ -352,8 +374,9 @@ final class ExchangeLoop {
     housekeeping.step(confirmed, leadership.self(), applied.index());
   }
 
-  private void hintOthers(Configuration members, long index) {
-    Bytes hint = Bytes.of(ByteBuffer.allocate(Long.BYTES).putLong(index).array());
+  /** The length of a message tells its kind. Members ignore the lengths that they do not know. */
+  private void tellOthers(Configuration members, ByteBuffer message) {
+    Bytes hint = Bytes.of(message.array());
     for (List<Long> group : List.of(members.voters(), members.learners())) {
       for (long member : group) {
         if (member != options.memberId()) {

@@ -9,6 +9,7 @@ import io.cairn.consensuspostgres.journal.JournalException;
 import io.cairn.consensuspostgres.journal.StoredSnapshot;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -41,7 +42,8 @@ final class Housekeeping {
 
   /**
    * The pause between housekeeping steps. The pause also gives the state machine time to flush the
-   * entries from the closed segment.
+   * entries from the closed segment. It is left out while the log grows quickly, unless a step has
+   * failed.
    */
   private final long pauseNanos;
 
@@ -56,7 +58,7 @@ final class Housekeeping {
 
   private final List<CompletableFuture<Void>> unreportedDivergences = new ArrayList<>();
 
-  /** Whether the next head may have been read before the snapshot was marked as distrusted. */
+  /** Whether the next head may have been read before the last step took effect. */
   private boolean mayBeStale;
 
   private int storePauses = 1;
@@ -95,13 +97,15 @@ final class Housekeeping {
    */
   void step(Head head, boolean leads, long applied) {
     pacer.observe(head);
-    if (busy || environment.time().nanos() - nextStepNanos < 0) {
+    boolean hurries =
+        lastFailure.isEmpty() && head.segmentBytes() > Scale.bytes(UploadPacer.SLACK_BYTES);
+    if (busy || (!hurries && environment.time().nanos() - nextStepNanos < 0)) {
       return;
     }
     // The database may hold the old snapshot, the segment and the new snapshot at the same time.
-    // This threshold keeps their total below three times the size of the state.
+    // This threshold keeps their total below three times the size of a snapshot.
     boolean full =
-        head.segmentBytes() > Math.max(policy.segmentBytesMin(), head.snapshot().bytes() / 4 * 3);
+        head.segmentBytes() > Math.max(policy.segmentBytesMin(), head.snapshot().bytes() / 3 * 2);
     if (!unreportedDivergences.isEmpty()) {
       List<CompletableFuture<Void>> reported = List.copyOf(unreportedDivergences);
       run(
@@ -109,7 +113,6 @@ final class Housekeeping {
           journal.distrustSnapshot(),
           _ -> {
             unreportedDivergences.subList(0, reported.size()).clear();
-            mayBeStale = true;
             reported.forEach(marked -> marked.complete(null));
           });
     } else if (mayBeStale) {
@@ -165,7 +168,9 @@ final class Housekeeping {
         snapshots.store(environment.rng().next() | 1, head.epoch(), pacer),
         stored -> {
           storePauses = 1;
-          nextStoreNanos = environment.time().nanos();
+          // A snapshot that misses the boundary is repeated when the state machine has flushed.
+          nextStoreNanos =
+              environment.time().nanos() + (stored.index() < head.boundary() ? pauseNanos : 0);
           log("stored a snapshot in the database", stored);
         });
   }
@@ -185,6 +190,7 @@ final class Housekeeping {
               nextStepNanos = environment.time().nanos() + pauseNanos;
               String why = failure == null ? "" : JournalException.describe(failure);
               if (failure == null) {
+                mayBeStale = true;
                 done.accept(result);
               } else if (!why.equals(lastFailure)) {
                 environment.log().warn("failed to " + what + "; retrying", field("error", why));

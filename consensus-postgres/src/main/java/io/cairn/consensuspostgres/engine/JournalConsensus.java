@@ -130,6 +130,11 @@ public final class JournalConsensus implements Consensus, MetricSource, HealthCh
       Objects.requireNonNull(loop).reachability.received(from, message);
       return;
     }
+    if (message.length() == Integer.BYTES) {
+      int bytes = message.asByteBuffer().getInt();
+      lane.execute(() -> Objects.requireNonNull(loop).granted(bytes));
+      return;
+    }
     long index = message.length() == Long.BYTES ? message.asByteBuffer().getLong() : 0;
     if (index > 0 && hint.getAndAccumulate(index, Math::max) == 0) {
       lane.execute(() -> Objects.requireNonNull(loop).hinted(hint.getAndSet(0)));

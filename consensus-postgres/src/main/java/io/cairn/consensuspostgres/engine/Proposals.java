@@ -69,14 +69,14 @@ final class Proposals {
 
   /**
    * Builds the next batch after {@link #hasSendable} has returned true. {@code sequence} identifies
-   * the exchange that will carry the batch.
+   * the exchange that will carry the batch. Its last proposal may exceed {@code allowedBytes}.
    */
-  Request.Append send(long sequence) {
+  Request.Append send(long sequence, long allowedBytes) {
     InvariantViolation.check(!isInDoubt(), "at most one batch has an unknown outcome");
     inDoubt = new ArrayList<>();
     doubtfulSequence = sequence;
     List<Entry> entries = new ArrayList<>();
-    long room = Scale.bytes(BATCH_BYTES);
+    long room = Math.min(allowedBytes, Scale.bytes(BATCH_BYTES));
     do {
       PendingProposal next = waiting.removeFirst();
       inDoubt.add(next);

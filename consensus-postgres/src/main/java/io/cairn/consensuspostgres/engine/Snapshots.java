@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Copies snapshots between the state machine and the journal, one at a time (C13-C15). */
@@ -39,6 +40,9 @@ final class Snapshots {
   private final Lane lane;
   private final long bytesPerSecondMax;
 
+  /** Takes the size of each chunk after which the upload is overdue. */
+  private final IntConsumer whenOverdue;
+
   private @Nullable SnapshotSource source;
   private @Nullable SnapshotSink sink;
   private boolean stopped;
@@ -49,13 +53,15 @@ final class Snapshots {
       Applier applier,
       JournalConsensus.Environment environment,
       Lane lane,
-      long bytesPerSecondMax) {
+      long bytesPerSecondMax,
+      IntConsumer whenOverdue) {
     this.journal = journal;
     this.machine = machine;
     this.applier = applier;
     this.environment = environment;
     this.lane = lane;
     this.bytesPerSecondMax = bytesPerSecondMax;
+    this.whenOverdue = whenOverdue;
   }
 
   /**
@@ -204,8 +210,14 @@ final class Snapshots {
           written,
           done,
           _ -> {
+            boolean isOverdue = pacer.isOverdue(bytes);
+            if (isOverdue) {
+              whenOverdue.accept(chunk.length());
+            }
             long pause =
-                from.fallsBehind() ? 0 : pauseNanos(chunk, environment.time().nanos() - begun);
+                isOverdue || from.fallsBehind()
+                    ? 0
+                    : pauseNanos(chunk, environment.time().nanos() - begun);
             then(after(pause), done, _ -> writeNext(from));
           });
     }

@@ -2,6 +2,7 @@
 package io.cairn.consensuspostgres.engine;
 
 import io.cairn.consensuspostgres.journal.Head;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.ThreadSafe;
 import java.util.concurrent.TimeUnit;
 
@@ -10,17 +11,21 @@ import java.util.concurrent.TimeUnit;
  * of clients, so an upload at full speed delays every commit.
  *
  * <p>The log cannot be trimmed until the upload has finished. The upload must therefore keep pace
- * with the growth of the log. If the upload falls behind, it does not pause between chunks.
+ * with the growth of the log. If the upload falls behind, it does not pause between chunks. If that
+ * is not enough, it is overdue, and the members {@linkplain WriteThrottle slow their writes}.
  */
 @ThreadSafe
 final class UploadPacer {
   /**
    * The number of bytes that an upload must send per byte of log growth to stay on schedule. For a
-   * snapshot of 100 MB, the current log segment thus grows to about 25 MB during the upload. {@link
-   * Housekeeping} closed the previous segment at 75 MB, so the two segments together are about as
-   * large as the snapshot.
+   * snapshot of 120 MB, the current log segment thus grows to about 20 MB during the upload. {@link
+   * Housekeeping} closed the previous segment at 80 MB, so the two segments together are smaller
+   * than the snapshot.
    */
-  private static final int LEAD = 4;
+  private static final int LEAD = 6;
+
+  /** The log may be this far ahead of the schedule, so that a burst of writes is not slowed. */
+  static final long SLACK_BYTES = 4 << 20;
 
   /** The pause after a chunk is the chunk's upload time multiplied by this factor. */
   private static final int PAUSE_FACTOR = 4;
@@ -40,6 +45,17 @@ final class UploadPacer {
    */
   void observe(Head head) {
     dueBytes = head.isComplete() ? LEAD * head.segmentBytes() : Long.MAX_VALUE;
+  }
+
+  /** An incomplete journal takes no writes, so its upload is never overdue. */
+  boolean isOverdue(long uploadedBytes) {
+    long due = dueBytes;
+    return due < Long.MAX_VALUE && uploadedBytes < due - LEAD * Scale.bytes(SLACK_BYTES);
+  }
+
+  /** Returns what each member may write for an overdue chunk. One share is left to catch up. */
+  static int grantBytes(int chunkBytes, int members) {
+    return Math.ceilDiv(chunkBytes, LEAD * (members + 1));
   }
 
   /** Returns the pause after a chunk that took {@code chunkNanos} to read and to write. */

@@ -25,10 +25,34 @@ final class UploadPacerTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {5_000, 10_000, 20_000, 25_000})
-  void logGrowsByAtMostAQuarterOfTheSnapshot(long logBytesPerMilli) {
+  @ValueSource(longs = {5_000, 10_000, 15_000})
+  void logGrowsByAtMostASixthOfTheSnapshot(long logBytesPerMilli) {
     assertThat(uploadMillis(PREVIOUS, logBytesPerMilli) * logBytesPerMilli)
-        .isLessThanOrEqualTo(CHUNKS * CHUNK_BYTES / 4 + CHUNK_BYTES);
+        .isLessThanOrEqualTo(CHUNKS * CHUNK_BYTES / 6 + CHUNK_BYTES);
+  }
+
+  @Test
+  void uploadIsOverdueOnlyBeyondTheSlack() {
+    long segmentBytes = UploadPacer.SLACK_BYTES + 1000;
+    pacer.observe(new Head(1, 1, 9, 1, 1, LOG_START, 8, segmentBytes, PREVIOUS, false, 0));
+
+    assertThat(pacer.isOverdue(5999)).isTrue();
+    assertThat(pacer.isOverdue(6000)).isFalse();
+  }
+
+  @Test
+  void throttleCarriesADebtButLapsesWithoutGrants() {
+    WriteThrottle throttle = new WriteThrottle(100, 0);
+    assertThat(throttle.allowedBytes(0)).isEqualTo(Long.MAX_VALUE);
+
+    throttle.grant(10, 0);
+    throttle.sent(50);
+    throttle.grant(10, 99);
+
+    assertThat(throttle.allowedBytes(198)).isEqualTo(-30);
+    assertThat(throttle.allowedBytes(199)).isEqualTo(Long.MAX_VALUE);
+    throttle.grant(10, 199);
+    assertThat(throttle.allowedBytes(199)).isEqualTo(10);
   }
 
   @Test

@@ -15,6 +15,7 @@ import io.cairn.spi.consensus.CommittedEntry;
 import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusOptions;
+import io.cairn.spi.consensus.ConsensusStatus;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.consensus.SnapshotSink;
 import io.cairn.spi.consensus.SnapshotSource;
@@ -31,10 +32,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How the engine reacts when the database, the peer network or the state machine fails. */
 final class PostgresFailuresTest implements SharedSurroundings {
+  private static final int COMMAND_BYTES = 16 << 10;
+  private static final Bytes PART = Bytes.of(new byte[256 << 10]);
+  private static final int PARTS = 200;
+
   private final VirtualTime time = new VirtualTime();
   private final VirtualNetwork network = new VirtualNetwork(time);
   private final ConsensusFixture fixture = new SimulatedPostgres().forCluster(this);
@@ -103,6 +111,26 @@ final class PostgresFailuresTest implements SharedSurroundings {
 
     assertThat(SeenFile.find(first().disk.afterPowerCut()).orElseThrow().index())
         .isEqualTo(first().applied);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void writesOfAnyMemberLetTheUploadOfASnapshotOutrunThem(int writer) {
+    startWithFirstAsLeader();
+    Bytes command = Bytes.of(new byte[COMMAND_BYTES]);
+    long begun = first().applied;
+
+    for (int millis = 0; first().parts < PARTS; millis++) {
+      assertThat(millis).as("the virtual time until the snapshot is stored").isLessThan(1000);
+      for (int i = 0; i < 32; i++) {
+        members.get(writer).engine.propose(new PendingResult<>(command));
+      }
+      time.passMillis(1);
+    }
+
+    long snapshotBytes = (long) PARTS * PART.length();
+    assertThat((first().applied - begun) * COMMAND_BYTES)
+        .isBetween(snapshotBytes / 8, snapshotBytes / 3);
   }
 
   private void startWithFirstAsLeader() {
@@ -175,6 +203,7 @@ final class PostgresFailuresTest implements SharedSurroundings {
     long applied;
     long durable;
     boolean failsOnce;
+    int parts;
 
     CountingMember(JournalConsensus engine, VirtualDisk disk) {
       this.engine = engine;
@@ -206,12 +235,31 @@ final class PostgresFailuresTest implements SharedSurroundings {
 
     @Override
     public SnapshotSource sendSnapshot(Bytes resumeFrom) {
-      throw new AssertionError("the log is too short for a snapshot");
+      return new SnapshotSource() {
+        @Override
+        public @Nullable Bytes next() {
+          return ++parts < PARTS ? PART : null;
+        }
+
+        @Override
+        public boolean fallsBehind() {
+          return false;
+        }
+
+        @Override
+        public AppliedPoint point() {
+          ConsensusStatus status = engine.status();
+          return new AppliedPoint(applied, status.leadership().term(), status.configuration());
+        }
+
+        @Override
+        public void close() {}
+      };
     }
 
     @Override
     public SnapshotSink receiveSnapshot() {
-      throw new AssertionError("the log is too short for a snapshot");
+      throw new AssertionError("no member falls behind the log");
     }
 
     @Override
