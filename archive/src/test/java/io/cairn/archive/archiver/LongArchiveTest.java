@@ -10,7 +10,9 @@ import io.cairn.archive.replay.ArchiveReader;
 import io.cairn.spi.archive.ObjectStore;
 import io.cairn.spi.store.Bytes;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
@@ -86,6 +88,21 @@ final class LongArchiveTest {
     assertThat(member.store.objects()).hasSize(objects + 2);
     member.settle();
     assertThat(member.assertRestoresAllListed(1)).isEqualTo(4);
+  }
+
+  /** These are the daily figures of "Size and cost" in the manual. */
+  @Test
+  void requestsStayWithinTheDocumentedCost() {
+    Map<String, Integer> daily = new TreeMap<>();
+    member.start().writeForAnHour();
+    member.store.inject((step, _) -> daily.merge(step, 24, Integer::sum));
+
+    member.writeForAnHour();
+
+    assertThat(daily.get("put")).isBetween(172_800, 180_000);
+    assertThat(daily.get("get")).isLessThan(180_000);
+    assertThat(daily.get("delete")).isLessThan(180_000);
+    assertThat(daily.get("list")).isLessThan(20_000);
   }
 
   @Test
