@@ -20,6 +20,8 @@ import io.cairn.kernel.state.StateStore;
 import io.cairn.kernel.state.Tables;
 import io.cairn.kernel.virtual.CrashingEngine;
 import io.cairn.kernel.virtual.MemoryEngines;
+import io.cairn.spi.consensus.SnapshotSink;
+import io.cairn.spi.consensus.SnapshotSource;
 import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageOptions;
@@ -35,11 +37,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -47,7 +52,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Ages a cluster of three kernels, one of them on a real engine. That member must stay about as
- * small as a copy that is loaded from a backup, and a wrong record in it must be found.
+ * small as a copy that is loaded from a backup, and a wrong record in it must be found. Also ages a
+ * member near its quota, whose upkeep must write little and fit a small disk.
  */
 @Tag("slow")
 @SuppressWarnings("NullAway.Init") // The test sets the fields from its arguments.
@@ -61,6 +67,12 @@ final class AgingTest {
   private static final double FACTOR_MAX = 1.3;
   private static final long SLACK_BYTES = 2 << 20;
   private static final long SHRINKING_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
+
+  private static final long QUOTA_BYTES = 16 << 20;
+  private static final int OBJECT_BYTES = 1000;
+  private static final int OBJECTS = 14_500;
+  private static final int REWRITES_PER_MINUTE = 100;
+  private static final int MINUTES = 30;
 
   @TempDir Path data;
 
@@ -120,6 +132,113 @@ final class AgingTest {
     } finally {
       cluster.close();
     }
+  }
+
+  @ParameterizedTest(name = "-Dcairn.seed={0} on {1}")
+  @MethodSource("stores")
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "/proc counts the written bytes")
+  void storeNearItsQuotaWritesLittleAndFitsItsDisk(long seed, String name, StorageBackend chosen)
+      throws IOException {
+    random = new Random(seed);
+    Path directory = Files.createTempDirectory(data, "full");
+    try (BoundedMember member = new BoundedMember(open(chosen, directory), QUOTA_BYTES)) {
+      for (int i = 0; i < OBJECTS; i++) {
+        putObject(member, i);
+      }
+      member.compact();
+      long before = writtenBytes();
+      long peak = 0;
+
+      for (int minute = 0; minute < MINUTES; minute += 6) {
+        peak = Math.max(peak, wear(member, directory));
+        peak = Math.max(peak, wearDuringABackup(member, directory));
+        peak = Math.max(peak, wearDuringAJoin(member, directory));
+      }
+
+      long perMinute = (writtenBytes() - before) / MINUTES;
+      long inUse = member.done(member.kernel.maintenance().status(Caller.LOCAL)).dbSizeInUse();
+      System.out.println("AGED " + name + " " + perMinute + " " + peak + " " + inUse);
+      assertThat(inUse).as("bytes in use").isBetween(QUOTA_BYTES / 10 * 9, QUOTA_BYTES);
+      assertThat(perMinute).as("bytes written per compaction").isLessThan(QUOTA_BYTES / 2);
+      assertThat(peak).as("directory").isLessThan(diskBytes(name));
+      member.done(member.kernel.maintenance().defragment(Caller.LOCAL));
+      before = writtenBytes();
+      member.done(member.kernel.maintenance().defragment(Caller.LOCAL));
+      System.out.println("AGED again " + (writtenBytes() - before));
+      assertThat(writtenBytes() - before)
+          .as("bytes written by a defragmentation that has nothing to free")
+          .isLessThan(QUOTA_BYTES / 4);
+    }
+  }
+
+  /** SQLite has its log. In this small a store, one merge of RocksDB replaces all files. */
+  private static long diskBytes(String backend) {
+    return switch (backend) {
+      case RocksDbBackend.NAME -> 3 * QUOTA_BYTES;
+      case SqliteBackend.NAME -> 2 * QUOTA_BYTES + (48 << 20);
+      default -> 2 * QUOTA_BYTES;
+    };
+  }
+
+  /** Rewrites scattered keys for two minutes, and returns the size of the directory. */
+  private long wear(BoundedMember member, Path directory) {
+    for (int minute = 0; minute < 2; minute++) {
+      for (int i = 0; i < REWRITES_PER_MINUTE; i++) {
+        putObject(member, random.nextInt(OBJECTS));
+      }
+      member.compact();
+    }
+    return bytesOf(directory);
+  }
+
+  private long wearDuringABackup(BoundedMember member, Path directory) {
+    try (BackupStream backup = member.done(member.kernel.maintenance().backup(Caller.LOCAL))) {
+      BackupStream.Chunk chunk = member.done(backup.next());
+      long bytes = wear(member, directory);
+      while (!chunk.last()) {
+        chunk = member.done(backup.next());
+      }
+      return bytes;
+    }
+  }
+
+  private long wearDuringAJoin(BoundedMember member, Path directory) {
+    try (TestMember joiner =
+            TestMember.follower(new VirtualTime(), new CrashingEngine(), new MemoryEngines());
+        SnapshotSink sink = joiner.machine().receiveSnapshot();
+        SnapshotSource source = member.kernel.transfers().send(sink.resumeFrom())) {
+      // A snapshot holds a view only after its last full part of records.
+      Bytes part;
+      int parts = 0;
+      do {
+        part = Objects.requireNonNull(source.next());
+        sink.accept(part);
+      } while (++parts == 1 || part.length() >= 256 << 10);
+      long revision = member.revision();
+      long bytes = wear(member, directory);
+      while ((part = source.next()) != null) {
+        sink.accept(part);
+      }
+      var _ = sink.complete();
+      sink.install();
+      assertThat(joiner.revision()).as("the revision of the held view").isEqualTo(revision);
+      return bytes;
+    }
+  }
+
+  private void putObject(BoundedMember member, int number) {
+    byte[] value = new byte[OBJECT_BYTES];
+    random.nextBytes(value);
+    member.put("/objects/" + number, value);
+  }
+
+  /** Counts the calls of all threads, including those of native libraries. */
+  private static long writtenBytes() throws IOException {
+    return Files.readAllLines(Path.of("/proc/self/io")).stream()
+        .filter(line -> line.startsWith("wchar:"))
+        .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
+        .findFirst()
+        .orElseThrow();
   }
 
   /** Starts a leader on {@code engine}, and lets two members join it by snapshots. */

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Scattered deletions leave gaps in the pages of a B-tree, which count toward the quota. */
+/** Scattered deletions leave gaps in the pages of a B-tree, which a reclaim closes. */
 @Tag("slow")
 final class ThinnedEngineTest {
   private static final Table TABLE = new Table("records", Table.KeyOrder.ASCENDING);
