@@ -7,7 +7,7 @@ import io.cairn.spi.store.Bytes;
 /** A request to another member's kernel. Most requests go to the leader. */
 public sealed interface PeerRequest {
   /**
-   * Renews a lease. R6 sends only the first field.
+   * Renews a lease. A member of release R6 or earlier sends only the first field.
    *
    * @param vouchedTerm as consensus reported it on {@code sender}, after the client's request
    */

@@ -47,7 +47,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Confines the calls into one plugin, so that its faults fail only single requests (I8, R6).
+ * Confines the calls into one plugin, so that its faults fail only single requests. That is rule I8
+ * of interceptors, and rule R6 of routes.
  *
  * <p>Each plugin has its own workers. They are platform threads, because a virtual thread in an
  * endless loop would occupy a carrier that the whole process shares.
