@@ -174,15 +174,18 @@ final class ToolParts implements BackendSource {
   @Override
   public List<Listed> plugins(Optional<Path> pluginsDir) throws ToolException {
     Plugins installed = configure(List.of(), pluginsDir).plugins();
-    // Each build of a distribution lists its plugins, and so fails here.
-    List<String> unknown = installed.findUnknownDefaults();
-    if (!unknown.isEmpty()) {
-      throw new ToolException(
-          "the distribution's defaults() names %s, but it has no such plugin; correct or remove the name"
-              .formatted(unknown));
-    }
     List<Installed> defaults =
         Stream.of(Choice.values()).flatMap(choice -> installed.standard(choice).stream()).toList();
+    // Each build of a distribution lists its plugins, and so fails here. If a whole kind is
+    // missing,
+    // the build needs the list to say that.
+    List<String> unknown = installed.findUnknownDefaults();
+    if (!unknown.isEmpty() && defaults.size() == Choice.values().length) {
+      throw new ToolException(
+          ("the distribution's defaults() names %s, but it has no such plugin; add its module to"
+                  + " the distribution's @Component, or correct the name")
+              .formatted(unknown));
+    }
     return installed.all().stream()
         .map(each -> new Listed(each.entry(), each.options(), defaults.contains(each)))
         .toList();

@@ -4,11 +4,14 @@ package io.cairn.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cairn.apigrpc.GrpcPlugin;
 import io.cairn.backendlmdb.LmdbBackend;
 import io.cairn.backendmemory.MemoryBackend;
 import io.cairn.backendrocksdb.RocksDbBackend;
+import io.cairn.consensusraft.runtime.RaftPlugin;
 import io.cairn.distribution.plugins.Choice;
 import io.cairn.distribution.plugins.Plugins;
+import io.cairn.operations.ToolException;
 import io.cairn.spi.plugin.Plugin;
 import java.util.List;
 import java.util.Map;
@@ -37,9 +40,18 @@ final class DefaultPluginsTest {
 
   @Test
   void misspeltDefaultFailsTheListingOfPlugins() {
-    Plugins plugins = Assembler.listed(new Listing(List.of("lmbd", "rocksdb")));
+    Plugins plugins =
+        Assembler.listed(
+            new Listing(List.of("lmbd", "rocksdb")).with(new RaftPlugin()).with(new GrpcPlugin()));
 
     assertThatThrownBy(() -> new ToolParts(_ -> plugins, Map.of()).plugins(Optional.empty()))
         .hasMessageContaining("defaults() names [lmbd]");
+  }
+
+  @Test
+  void missingKindOfPluginIsLeftToTheBuild() throws ToolException {
+    Plugins plugins = Assembler.listed(new Listing(List.of("rocksdb", "raft")));
+
+    assertThat(new ToolParts(_ -> plugins, Map.of()).plugins(Optional.empty())).hasSize(2);
   }
 }
