@@ -18,7 +18,6 @@ import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.plugin.HealthCheck;
 import java.util.List;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /** Measures at each tick, decides whether this member can serve, and publishes the decision. */
 @OnLane("availability")
@@ -38,7 +37,7 @@ public final class AvailabilityMonitor {
   private final AvailabilityReport report;
   private final Succession succession;
   private final LeaderConfirmation confirmation;
-  private Scheduler.@Nullable Cancellable timer;
+  private Scheduler.Cancellable timer = () -> {};
   private boolean redirects;
 
   /** The ticks between two observations. A sole member has little to decide, and rests longer. */
@@ -92,11 +91,7 @@ public final class AvailabilityMonitor {
   /** Stops the ticks. */
   @OnLane("any")
   public void stop() {
-    lane.execute(() -> {
-      if (timer != null) {
-        timer.cancel();
-      }
-    });
+    lane.execute(() -> timer.cancel());
   }
 
   /** Responds to a peer in doubt, and keeps the report fresh while it asks. */

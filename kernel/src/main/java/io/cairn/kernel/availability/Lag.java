@@ -3,21 +3,23 @@ package io.cairn.kernel.availability;
 
 import io.cairn.spi.environment.OnLane;
 
-/** Measures how many ticks one index takes to get to where another was. */
+/** Measures waits in ticks. */
 @OnLane("availability")
 final class Lag {
   private long awaited;
   private long waited;
   private long took;
 
+  /** Measures how long one index takes to get to where another was. */
   void tick(long ahead, long behind) {
-    if (behind < awaited) {
-      waited++;
-    } else {
-      took = waited;
-      waited = 0;
-      awaited = ahead;
-    }
+    tick(behind >= awaited);
+    awaited = waited == 0 ? ahead : awaited;
+  }
+
+  /** Continues the present wait, or ends it. */
+  void tick(boolean isOver) {
+    took = isOver ? waited : took;
+    waited = isOver ? 0 : waited + 1;
   }
 
   /** The age of the present wait. */

@@ -14,10 +14,10 @@ import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.environment.OnLane;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** Asks the other voters whether they serve, while this member doubts that it does. */
 @OnLane("availability")
@@ -28,21 +28,22 @@ final class PeerReports {
   /** A voter's latest response, with the ticks of the request and of its arrival. */
   private record Report(Serving content, long askedAt, long heardAt) {}
 
+  private final ServiceContext context;
   private final PeerCalls calls;
   private final Executor lane;
-  private final long self;
-  private final long timeoutNanos;
   private final Map<Long, Report> reports = new TreeMap<>();
 
   private List<Long> voters = List.of();
   private long now;
   private long servingTicks;
 
+  /** A voter that serves promptly, or 0. */
+  private long serving;
+
   PeerReports(ServiceContext context, PeerCalls calls, Executor lane) {
     this.calls = calls;
     this.lane = lane;
-    this.self = context.memberStatus().memberId();
-    this.timeoutNanos = Ticks.toNanos(2 * LASTING, context);
+    this.context = context;
   }
 
   /** Requests overlap, so reports keep arriving on a slow link, and cease on a broken one. */
@@ -50,11 +51,12 @@ final class PeerReports {
     long askedAt = ++now;
     voters = currentVoters;
     reports.keySet().retainAll(voters);
-    servingTicks = findServing() != 0 ? servingTicks + 1 : 0;
+    serving = find(report -> isFresh(report) && report.content.isPrompt());
+    servingTicks = serving != 0 ? servingTicks + 1 : 0;
     for (long voter : voters) {
-      if (asks && voter != self) {
+      if (asks && voter != context.options().memberId()) {
         calls
-            .ask(voter, new PeerRequest.Serving(), timeoutNanos)
+            .ask(voter, new PeerRequest.Serving(), Ticks.toNanos(2 * LASTING, context))
             .thenApply(response -> response instanceof Serving content ? content : UNKNOWN)
             .thenAcceptAsync(said -> reports.put(voter, new Report(said, askedAt, now)), lane);
       }
@@ -77,26 +79,19 @@ final class PeerReports {
 
   /** Whether messages that wait behind no entries get through the leader's links promptly. */
   boolean isLeaderPrompt(Leadership leadership) {
-    Report leader = reports.get(leadership.leader());
-    return leadership.self() ? isMajorityPrompt() : leader != null && isQuick(leader);
+    return leadership.self() ? isMajorityPrompt() : says(leadership.leader(), this::isQuick);
   }
 
   /** Returns a voter that serves promptly, or else one that offers to lead, or 0. */
   long findSuccessor() {
-    long serving = findServing();
     return serving != 0 ? serving : find(report -> isNew(report) && report.content.offersToLead());
   }
 
   /** Whether a renewal would succeed. It takes the same connections as these reports. */
   boolean showRenewals(Leadership leadership) {
-    Report leader = reports.get(leadership.leader());
     return leadership.self()
         ? isMajority(report -> isNew(report) && report.content.vouchedTerm() == leadership.term())
-        : leader != null && isNew(leader) && leader.content.renews();
-  }
-
-  private long findServing() {
-    return find(report -> isFresh(report) && report.content.isPrompt());
+        : says(leadership.leader(), report -> isNew(report) && report.content.renews());
   }
 
   /** Whether the report has just arrived, however long it took. */
@@ -113,14 +108,16 @@ final class PeerReports {
   }
 
   private long find(Predicate<Report> condition) {
-    return matching(condition).findFirst().orElse(0L);
+    return voters.stream().filter(voter -> says(voter, condition)).findFirst().orElse(0L);
   }
 
   private boolean isMajority(Predicate<Report> condition) {
-    return matching(condition).count() + (voters.contains(self) ? 1 : 0) > voters.size() / 2;
+    long self = context.options().memberId();
+    long agreeing = voters.stream().filter(id -> id == self || says(id, condition)).count();
+    return agreeing > voters.size() / 2;
   }
 
-  private Stream<Long> matching(Predicate<Report> condition) {
-    return reports.keySet().stream().filter(voter -> condition.test(reports.get(voter)));
+  private boolean says(long voter, Predicate<Report> condition) {
+    return Optional.ofNullable(reports.get(voter)).filter(condition).isPresent();
   }
 }

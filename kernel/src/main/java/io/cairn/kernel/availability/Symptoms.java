@@ -73,7 +73,7 @@ final class Symptoms {
   void probe(boolean isUrgent, boolean peersShowRenewals) {
     read.tick(isUrgent || isWaiting());
     roundTrip.tick(isUrgent || doubtsLinks());
-    unrenewableTicks = roundTrip.waited() == 0 || peersShowRenewals ? 0 : unrenewableTicks + 1;
+    unrenewableTicks = roundTrip.lag.waited() == 0 || peersShowRenewals ? 0 : unrenewableTicks + 1;
   }
 
   /** Whether the member waits for a leader or for its state machine. */
@@ -87,7 +87,7 @@ final class Symptoms {
   }
 
   boolean isInDoubt() {
-    return doubtsLinks() || read.lag() > PROMPT || disk.ticks() >= DOUBT;
+    return doubtsLinks() || read.lag.ticks() > PROMPT || disk.ticks() >= DOUBT;
   }
 
   boolean servesPromptly() {
@@ -111,10 +111,10 @@ final class Symptoms {
     // An election among the others briefly slows them, which is no reason to take clients back.
     boolean hasAlternative = peers.servingTicks() >= PROMPT || before.divertsRequests();
     boolean makesNoProgress = Math.max(idle.waited(), unrenewableTicks) >= ELECTION;
-    boolean isBlocked = read.waited() >= ELECTION && makesNoProgress;
+    boolean isBlocked = read.lag.waited() >= ELECTION && makesNoProgress;
     // A leader sends its clients away before it hands over, because the new term needs its disk.
     boolean isDiskLate = disk.ticks() >= LASTING / 2;
-    long ticksBehindPeer = Math.min(read.lag(), peers.servingTicks());
+    long ticksBehindPeer = Math.min(read.lag.ticks(), peers.servingTicks());
     boolean lags = ticksBehindPeer > (before.divertsRequests() ? PROMPT : LASTING);
     boolean renewsPromptly = unrenewableTicks <= PROMPT;
     if (isBlocked && (hasAlternative || peers.isAlone())) {
@@ -124,13 +124,13 @@ final class Symptoms {
       return new Availability(State.BEHIND, lacksLeader, renewsPromptly);
     }
     // With a shared log, reads work although the leader is out of reach.
-    boolean failsOnlyRenewals = unrenewableTicks >= ELECTION && read.waited() <= PROMPT;
+    boolean failsOnlyRenewals = unrenewableTicks >= ELECTION && read.lag.waited() <= PROMPT;
     return new Availability(State.SERVING, lacksLeader, !failsOnlyRenewals);
   }
 
   /** Whether reads wait for their confirmation long enough to try another way. */
   boolean readsSlowly() {
-    return read.lag() > DOUBT;
+    return read.lag.ticks() > DOUBT;
   }
 
   /**
@@ -147,13 +147,13 @@ final class Symptoms {
     if (leads && Math.min(unapplied.waited(), idle.waited()) >= ELECTION) {
       return "it has stopped applying changes; check its disk";
     }
-    return roundTrip.lag() >= (mayBeOneEntry ? LASTING : ELECTION)
+    return roundTrip.lag.ticks() >= (mayBeOneEntry ? LASTING : ELECTION)
         ? "its links are slow, or its processors are busy"
         : null;
   }
 
   private boolean doubtsLinks() {
-    return read.waited() >= DOUBT || roundTrip.lag() > PROMPT;
+    return read.lag.waited() >= DOUBT || roundTrip.lag.ticks() > PROMPT;
   }
 
   /** With a shared log, a read index does not show that a running leader can be reached. */

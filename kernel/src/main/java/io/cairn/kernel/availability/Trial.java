@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 /** Times an operation in ticks, and repeats it until it succeeds. One attempt runs at a time. */
 @OnLane("availability")
 final class Trial {
+  final Lag lag = new Lag();
+
   private final Supplier<CompletableFuture<?>> operation;
   private @Nullable CompletableFuture<?> attempt;
-  private long waited;
-  private long took;
   private long sinceSuccess = Ticks.ELECTION;
 
   Trial(Supplier<CompletableFuture<?>> operation) {
@@ -25,13 +25,12 @@ final class Trial {
   void tick(boolean isUrgent) {
     sinceSuccess++;
     if (attempt != null) {
-      waited++;
+      lag.tick(false);
       if (attempt.isCompletedExceptionally()) {
         attempt = operation.get();
       } else if (attempt.isDone()) {
         attempt = null;
-        took = waited;
-        waited = 0;
+        lag.tick(true);
         sinceSuccess = 0;
       }
     }
@@ -40,16 +39,8 @@ final class Trial {
     }
   }
 
-  long waited() {
-    return waited;
-  }
-
-  long lag() {
-    return Math.max(waited, took);
-  }
-
   /** Whether the operation has just succeeded, and quickly. */
   boolean isPrompt() {
-    return Math.max(took, sinceSuccess) <= Ticks.PROMPT;
+    return Math.max(lag.ticks(), sinceSuccess) <= Ticks.PROMPT;
   }
 }
