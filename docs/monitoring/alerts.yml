@@ -123,6 +123,14 @@ groups:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its quota; at 100 % it refuses puts"
           action: Compact, delete keys, or raise --quota-backend-bytes.
 
+      - alert: CairnPrefixRefused
+        expr: max_over_time(cairn_refused_prefix[5m]) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} refuses puts below {{ $labels.prefix }}, which fills its {{ $labels.limit }}"
+          action: Stop the client that writes there, delete its keys, and compact. Writes then resume.
+
       - alert: CairnIndexNearlyFull
         expr: cairn_index_bytes / cairn_index_limit_bytes > 0.9
         for: 10m

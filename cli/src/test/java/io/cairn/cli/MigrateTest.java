@@ -69,6 +69,20 @@ final class MigrateTest {
   }
 
   @Test
+  void lossOfCompressionIsAnnounced() throws IOException {
+    Path data = member("rocksdb", 0);
+    try (StorageEngine engine = open("rocksdb", data, "engine-1")) {
+      Bytes key = new RevisionKey(2, 0, false).encode();
+      Bytes zeros = RECORDS.seal(key, Bytes.of(new byte[5 << 20]));
+      engine.commit(List.of(new Mutation.Put(Tables.REVISIONS, key, zeros)));
+      engine.barrier();
+    }
+
+    assertThat(migrate(data, "rocksdb", "lmdb").err()).contains("5 MiB", "--quota-backend-bytes");
+    assertThat(migrate(data, "lmdb", "rocksdb").err()).doesNotContain("quota");
+  }
+
+  @Test
   void secondMigrationReportsCurrentBackend() throws IOException {
     Path data = member("lmdb", 10);
     assertThat(migrate(data, "lmdb", "sqlite").exitCode()).isZero();

@@ -3,7 +3,7 @@ package io.cairn.kernel;
 
 import io.cairn.kernel.access.AuthFacade;
 import io.cairn.kernel.admission.HeapShares;
-import io.cairn.kernel.admission.MemoryAdmission;
+import io.cairn.kernel.admission.WriteAdmission;
 import io.cairn.kernel.availability.AvailabilityMonitor;
 import io.cairn.kernel.cluster.ClusterFacade;
 import io.cairn.kernel.cluster.FeatureGate;
@@ -24,7 +24,6 @@ import io.cairn.kernel.lease.LeaseRegistry;
 import io.cairn.kernel.maintenance.AutoCompaction;
 import io.cairn.kernel.maintenance.CorruptionAlarm;
 import io.cairn.kernel.maintenance.DamagedStorage;
-import io.cairn.kernel.maintenance.EngineQuota;
 import io.cairn.kernel.maintenance.HistoryComparison;
 import io.cairn.kernel.maintenance.MaintenanceFacade;
 import io.cairn.kernel.metrics.RequestMetrics;
@@ -141,7 +140,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   }
 
   private final Replica replica;
-  private final MemoryAdmission admission;
+  private final WriteAdmission admission;
   private final KvFacade kv;
   private final PeerInspection peerInspection;
   private final LeaseFacade lease;
@@ -216,16 +215,6 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
                 : parts.authenticator(),
             () -> features.require(FeatureLevel.CREDENTIAL_ROLES));
     IndexScans scans = new IndexScans(statePublisher, scheduler);
-    EngineQuota quota =
-        new EngineQuota(
-            options,
-            replica.alarms,
-            replica.flush.engine(),
-            proposer,
-            scheduler,
-            background,
-            environment.log(),
-            () -> QuotaAdvice.log(scans, environment.log()));
     this.rng = environment.rng();
     this.context =
         new ServiceContext(
@@ -242,11 +231,16 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
             environment.log());
     this.availability =
         new AvailabilityMonitor(context, calls, replica.machine::work, replica.flush::loggedIndex);
-    this.admission = new MemoryAdmission(context, calls);
+    this.admission =
+        new WriteAdmission(
+            context,
+            calls,
+            replica.space,
+            replica.alarms,
+            () -> QuotaAdvice.log(scans, environment.log()));
     this.kv =
         new KvFacade(
             context,
-            quota,
             admission,
             replica.records,
             replica.readLanes,
@@ -260,7 +254,6 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
             environment.leaseTime(),
             replica.leases,
             replica.readLanes,
-            quota,
             admission,
             calls,
             environment.probe());
@@ -277,7 +270,8 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
             // This generator only adds jitter to timers, so it need not be unpredictable.
             environment.rng().split("watch"));
     this.auth = new AuthFacade(context, features, parts.access(), parts.authenticator());
-    this.cluster = new ClusterFacade(context, replica.members, health, calls);
+    this.cluster =
+        new ClusterFacade(context, replica.members, health, calls, admission::checkLearner);
     this.maintenance =
         new MaintenanceFacade(
             context,
@@ -287,7 +281,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
                 replica.alarms,
                 replica.members,
                 health,
-                quota,
+                replica.space,
                 replica.compactor::whenIdle,
                 scheduler.lane("reclaim"),
                 requests));
@@ -358,7 +352,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
    */
   public CompletionStage<Void> start() {
     lifecycle.start();
-    return memberLifecycle.start();
+    return memberLifecycle.start().thenRun(admission::warnIfOverQuota);
   }
 
   /**
@@ -367,7 +361,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
    */
   public CompletionStage<Void> startAndRegister(List<String> peerUrls) {
     lifecycle.start();
-    return memberLifecycle.register(peerUrls);
+    return memberLifecycle.register(peerUrls).thenRun(admission::warnIfOverQuota);
   }
 
   /**
@@ -437,6 +431,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
         yield CompletableFuture.completedFuture(new PeerResponse.NotNow());
       }
       case PeerRequest.MemoryLimits _ -> CompletableFuture.completedFuture(admission.ownLimits());
+      case PeerRequest.Fits _ -> admission.reportFit();
       case PeerRequest.Trace note -> replica.traces.serve(note);
     };
   }

@@ -136,15 +136,19 @@ record KernelMetrics(
   }
 
   private void collectStore(MetricSink sink) {
-    StorageSize size = replica.flush.engine().size();
+    StorageSize size = replica.space.measure();
     sink.gauge(
             "etcd_mvcc_db_total_size_in_bytes",
             "Bytes that the storage engine occupies, including free space.")
         .add(size.allocatedBytes());
     sink.gauge(
             "etcd_mvcc_db_total_size_in_use_in_bytes",
-            "Bytes that the storage engine occupies, excluding free space.")
+            "Bytes that count toward the quota, which excludes free space and garbage.")
         .add(size.inUseBytes());
+    sink.gauge(
+            "cairn_retained_bytes",
+            "Bytes that would count toward the quota on a backend without compression.")
+        .add(replica.space.retainedBytes());
     sink.gauge(
             "etcd_server_quota_backend_bytes",
             "The storage size in bytes above which writes are refused.")

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel;
 
+import io.cairn.kernel.admission.SpaceAccount;
 import io.cairn.kernel.apply.Compactor;
 import io.cairn.kernel.apply.KeySpace;
 import io.cairn.kernel.apply.Recovery;
@@ -65,6 +66,7 @@ final class Replica implements AutoCloseable {
   final ChangeJournal journal;
   final DamagedStorage whenDamaged;
   final RecordCache cache;
+  final SpaceAccount space;
 
   private final StoreRetirement retirement;
   private final Optional<ImageKeeper> imageKeeper;
@@ -160,6 +162,14 @@ final class Replica implements AutoCloseable {
     this.flush =
         new EngineFlusher(
             statePublisher, recent, cache, scheduler, options.flush(), throttling, whenDamaged);
+    this.space =
+        new SpaceAccount(
+            statePublisher,
+            flush.engine(),
+            flush::committedPutBytes,
+            leases::count,
+            environment.time(),
+            options.memory().holdsData());
     this.pins =
         new RevisionPins(
             statePublisher,

@@ -34,6 +34,7 @@ export function diagnose(state) {
   const problems = [
     leadership(state),
     ...alarms(state),
+    ...refusals(state),
     ...state.members.flatMap((member) => member.down ? down(member, state) : ofRunning(member, state)),
   ].filter(Boolean);
   return ['critical', 'warning'].flatMap((tone) => problems.filter((problem) => problem.tone === tone));
@@ -135,11 +136,11 @@ function freeSpace({own, contents}, lastStep) {
   const all = total?.bytes + total?.history;
   return {
     remedy: (cause ? `${percent(total.history / all)} of the data is history, and ${show(cause.key)} takes ${percent(cause.amount / all)}. ` : '') +
-        (total?.history > total?.bytes ? 'Discard the history with these commands, and set or shorten --auto-compaction-retention. '
-          : 'Delete the keys that you do not need, and discard the history with these commands. ') +
+        (total?.history > total?.bytes ? 'Discard the history with this command, and set or shorten --auto-compaction-retention. '
+          : 'Delete the keys that you do not need, and discard the history with this command. ') +
         'Without the history, an undo needs a backup. ' +
         `If you need all the data, restart the members one at a time with a larger --quota-backend-bytes instead. ${lastStep}`,
-    commands: [`compact ${own.header.revision}`, 'defrag --cluster --command-timeout=10m'].map(etcdctl),
+    commands: [etcdctl(`compact --physical ${own.header.revision} --command-timeout=10m`)],
     links: [...cause ? [[show(cause.key), keyAddress(cause.key)]] : [], ['Find the largest folders', '#keys']],
   };
 }
@@ -179,6 +180,19 @@ function alarms(state) {
   });
 }
 
+/** Several members usually refuse the same prefix. */
+function refusals(state) {
+  const refused = isFull(state.own) ? [] : state.members.flatMap(({metrics}) => metrics?.refused ?? []);
+  return [...new Set(refused.map(({limit}) => limit))].map((limit) => ({
+    tone: 'critical',
+    title: `The ${limit === 'quota' ? 'storage quota' : 'limit of the key index'} has refused puts below `
+      + new Intl.ListFormat('en').format(new Set(refused.filter((each) => each.limit === limit).map(({prefix}) => prefix))),
+    remedy: 'Smaller prefixes go on, and writes resume when space returns. Stop the client that fills the store, delete its keys, and compact. '
+      + 'This notice stays for two minutes after the last refusal.',
+    links: [['Find the largest folders', '#keys']],
+  }));
+}
+
 function down(member, state) {
   const spare = majority(state) === null || member.learner ? null : runningVoters(state) - majority(state);
   if (spare !== null && spare < 0 && leadership(state)) {
@@ -209,7 +223,7 @@ function ofRunning(member, state) {
     used >= QUOTA_WARNING && !isFull(own) && {
       tone: 'warning',
       title: `${name} uses ${percent(used)} of its storage quota`,
-      ...freeSpace(state, `At ${size(status.dbSizeQuota)} the cluster refuses writes.`),
+      ...freeSpace(state, `At ${size(status.dbSizeQuota)} the cluster refuses puts below its largest prefixes.`),
     },
     metrics?.indexLimit > 0 && index >= LIMIT_WARNING && {
       tone: index >= 1 ? 'critical' : 'warning',

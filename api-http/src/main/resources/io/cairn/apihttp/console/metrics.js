@@ -23,27 +23,30 @@ const EXCHANGES = 'cairn_journal_exchange_duration_seconds';
 const CERTIFICATES = 'cairn_tls_certificate_days_left';
 const PEERS = 'etcd_network_active_peers';
 const ABSENCES = 'cairn_peer_disconnected_seconds';
+const REFUSED = 'cairn_refused_prefix';
 const READS = ['Range', 'ReadonlyTxn'];
 const HISTOGRAMS = ['reads', 'writes', 'syncs', 'exchanges'];
 const LOG_HISTOGRAMS = {[SYNCS]: 'syncs', [EXCHANGES]: 'exchanges'};
 
-const NAMES = [...Object.values(GAUGES), REQUESTS, SYNCS, EXCHANGES, CERTIFICATES, PEERS, ABSENCES];
+const NAMES = [...Object.values(GAUGES), REQUESTS, SYNCS, EXCHANGES, CERTIFICATES, PEERS, ABSENCES, REFUSED];
 const SAMPLE = new RegExp(`^(${NAMES.join('|')})(_bucket|_sum)?(?:\\{(.*)\\})? (\\S+)$`, 'gm');
 
 /**
  * Scrapes a member.
- * @returns the gauges; the `HISTOGRAMS`; the days left of `certificates` by role; and whether
+ * @returns the gauges; the `HISTOGRAMS`; the days left of `certificates` by role; the `refused` prefixes; and whether
  *     each of the `peers` is connected, and the seconds of their `absences`, by hexadecimal ID
  */
 export async function scrape(options) {
   const text = await metrics(options);
   const histograms = Object.fromEntries(HISTOGRAMS.map((kind) => [kind, empty()]));
-  const found = {at: performance.now(), ...histograms, certificates: new Map(), peers: new Map(), absences: new Map()};
+  const found = {at: performance.now(), ...histograms, refused: [], certificates: new Map(), peers: new Map(), absences: new Map()};
   for (const [, name, suffix, labels = '', written] of text.matchAll(SAMPLE)) {
-    const label = (wanted) => labels.match(`(?:^|,)${wanted}="([^"]*)"`)?.[1];
+    const label = (wanted) => labels.match(String.raw`(?:^|,)${wanted}="((?:[^"\\]|\\.)*)"`)?.[1].replace(/\\(.)/g, '$1');
     const value = Number(written);
     if (name === CERTIFICATES) {
       found.certificates.set(label('role'), value);
+    } else if (name === REFUSED) {
+      found.refused.push({limit: label('limit'), prefix: label('prefix')});
     } else if (name === PEERS) {
       found.peers.set(label('Remote'), value > 0);
     } else if (name === ABSENCES) {

@@ -68,7 +68,7 @@ public final class MigrateCommand implements Command {
             backends,
             SharedOptions.path(arguments, SharedOptions.PLUGINS_DIR),
             progress);
-    String done = migration.run(from, to);
+    String done = migration.run(from, to, terminal.err()::println);
     terminal.out().println(done);
   }
 

@@ -13,6 +13,7 @@ import io.cairn.spi.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Changes the backend of a stopped member's data directory.
@@ -41,7 +42,7 @@ final class Migration {
   }
 
   /** Runs the migration, and returns a one-line summary. */
-  String run(String from, String to) throws ToolException {
+  String run(String from, String to, Consumer<String> warn) throws ToolException {
     if (from.equals(to)) {
       throw new ToolException("--from and --to both name the backend '" + from + "'");
     }
@@ -59,8 +60,18 @@ final class Migration {
             "the data directory '%s' was written by backend '%s', not by '%s'"
                 .formatted(dataDir, written, from));
       }
-      EngineCopy.Content content = copy(engines, source, target);
+      Copy copy = copy(engines, source, target);
+      EngineCopy.Content content = copy.content();
       engines.complete(to.isEmpty() ? target.descriptor().name() : to);
+      // Only the server knows its quota, which counts at most the bytes of the rows.
+      long before = Math.min(copy.oldBytes(), content.bytes()) >> 20;
+      long after = Math.min(copy.newBytes(), content.bytes()) >> 20;
+      if (after > before) {
+        warn.accept(
+            ("Warning: the store counts about %d MiB toward the quota, in place of %d MiB. Start"
+                 + " the member with a --quota-backend-bytes above that, or it can stop all writes")
+                .formatted(after, before));
+      }
       return "migrated '%s' from '%s' to '%s': %d rows, %d MiB, revision %d"
           .formatted(dataDir, from, to, content.rows(), content.bytes() >> 20, content.revision());
     });
@@ -75,14 +86,14 @@ final class Migration {
     return backend;
   }
 
-  private EngineCopy.Content copy(EngineSwap exchange, StorageBackend source, StorageBackend target)
+  private Copy copy(EngineSwap exchange, StorageBackend source, StorageBackend target)
       throws IOException {
     try (StorageEngine present = member.open(source, exchange.current())) {
       return copy(exchange, present, target);
     }
   }
 
-  private EngineCopy.Content copy(EngineSwap exchange, StorageEngine present, StorageBackend target)
+  private Copy copy(EngineSwap exchange, StorageEngine present, StorageBackend target)
       throws IOException {
     String directory = exchange.begin();
     try {
@@ -98,9 +109,9 @@ final class Migration {
       ProgressLine.Step comparing = progress.rows("comparing", total);
       try (StorageEngine next = member.open(target, directory)) {
         var _ = EngineCopy.compare(present, next, (rows, _) -> comparing.at(rows));
+        comparing.end();
+        return new Copy(copied, present.size().inUseBytes(), next.size().inUseBytes());
       }
-      comparing.end();
-      return copied;
     } catch (StorageException | IllegalStateException failure) {
       discard(exchange, failure);
       throw failure;
@@ -115,4 +126,7 @@ final class Migration {
       failure.addSuppressed(e);
     }
   }
+
+  /** A finished copy, with the bytes that the old and the new engine use. */
+  private record Copy(EngineCopy.Content content, long oldBytes, long newBytes) {}
 }

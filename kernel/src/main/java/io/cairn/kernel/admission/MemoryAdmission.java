@@ -4,29 +4,23 @@ package io.cairn.kernel.admission;
 import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.kernel.admission.ClusterLimits.Limit;
+import io.cairn.kernel.admission.PrefixShares.Share;
 import io.cairn.kernel.index.KeyIndex;
 import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.PeerResponse.MemoryLimits;
 import io.cairn.kernel.request.ServiceContext;
-import io.cairn.kernel.state.State;
 import io.cairn.kernel.state.StateView;
+import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.metrics.MetricSink;
-import io.cairn.spi.store.DeleteRequest;
 import io.cairn.spi.store.Operation;
-import io.cairn.spi.store.PutRequest;
-import io.cairn.spi.store.RangeRequest;
-import io.cairn.spi.store.TxnRequest;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.Optional;
 
 /**
- * Refuses puts while the key index is at its limit, and refuses lease grants while the number of
- * leases is at its limit. Deletions, revocations and compactions are never refused, and no alarm is
- * raised: writes resume as soon as there is memory again.
+ * Refuses puts while the key index is at its limit, above which lies a small {@link Reserve}.
+ * Refuses lease grants while the number of leases is at its limit. Deletions, revocations and
+ * compactions are never refused, and no alarm is raised: writes resume as soon as there is memory
+ * again.
  *
  * <p>A compaction keeps the tombstones that were written at the compact revision itself. Only a
  * quarter of their size counts toward the limit. Otherwise the index could stay full forever after
@@ -43,198 +37,130 @@ public final class MemoryAdmission {
   static final int LEASE_BYTES = 288;
 
   /**
-   * In-flight writes that add at most this many bytes to the index do not count toward its limit.
-   * Together they add only a few megabytes, because the number of waiting proposals is limited.
+   * The reserve is this part of the limit. The memory above the limit is needed for deletions, and
+   * a write takes little of the index.
    */
-  private static final long UNCOUNTED_BYTES_MAX = 256;
+  private static final double RESERVE_DIVISOR = 32;
 
-  private static final long LOG_INTERVAL_NANOS = 60_000_000_000L;
+  /** What an older revision takes of the index. */
+  private static final int HISTORY_BYTES = 21;
 
   /** The index memory used by the tombstones that were written at the compact revision. */
   private record Tombstones(long compactRevision, long bytes) {}
 
+  final Refusals refusedPuts;
+
   private final ServiceContext context;
   private final MemoryLimits own;
   private final ClusterLimits limits;
-  private final LongAdder inFlightBytes = new LongAdder();
-  private final Refusals refusedPuts;
   private final Refusals refusedGrants;
 
-  // Whether a task to count the tombstones has been scheduled but has not started yet.
-  private final AtomicBoolean isCountDue = new AtomicBoolean();
+  // The admission lane owns these two.
+  private final Reserve reserve;
+  private Tombstones tombstones = new Tombstones(-1, 0);
 
-  // The background lane writes this field, and request threads read it.
-  private volatile Tombstones tombstones = new Tombstones(-1, 0);
-
-  /**
-   * Creates the admission check and subscribes to published states. Call this constructor before
-   * the first entry is applied.
-   */
-  public MemoryAdmission(ServiceContext context, PeerCalls calls) {
+  /** Subscribes to published states, so it must be called before the first entry is applied. */
+  MemoryAdmission(ServiceContext context, PeerCalls calls) {
     this.context = context;
     this.own =
         new MemoryLimits(
             context.options().memory().indexBytes(),
             Math.max(LEASES_MIN, context.options().memory().leaseBytes() / LEASE_BYTES));
     this.limits = new ClusterLimits(context, calls, own);
-    this.refusedPuts =
-        new Refusals(
-            "the key index has reached its memory limit, so puts are refused; delete"
-                + " keys and compact, or raise --index-memory-limit or the memory of the member"
-                + " with the lowest limit");
-    this.refusedGrants =
-        new Refusals(
-            "the number of leases has reached its limit, so grants are refused; revoke"
-                + " leases, or raise --memory-budget of the member with the lowest limit");
+    this.refusedPuts = new Refusals(context);
+    this.refusedGrants = new Refusals(context);
+    this.reserve =
+        new Reserve(
+            context.statePublisher(),
+            key ->
+                KeyIndex.bytesOfKey(key.keyLength())
+                    + HISTORY_BYTES * key.footprint().historyRecords());
     context
         .statePublisher()
-        .listen((before, after) -> {
-          after.store().index().admitsUpTo(limits.indexBytes().value());
-          if (after.compactRevision() != before.compactRevision()
-              && indexBytes(after) > limits.indexBytes().value() / 4 * 3) {
-            countTombstonesSoon();
-          }
-        });
+        .listen((_, after) -> after.store().index().admitsUpTo(limits.indexBytes().value()));
   }
 
-  /** Returns this member's own memory limits, which it reports to other members on request. */
-  public MemoryLimits ownLimits() {
+  MemoryLimits ownLimits() {
     return own;
   }
 
-  /**
-   * Estimates the maximum number of bytes that an operation adds to the key index. Deletions are
-   * ignored.
-   */
-  public static long cost(Operation operation) {
-    return switch (operation) {
-      case PutRequest put -> KeyIndex.bytesOfKey(put.key().length()) * (put.lease() == 0 ? 1 : 2);
-      case TxnRequest txn -> Math.max(cost(txn.success()), cost(txn.failure()));
-      case RangeRequest _, DeleteRequest _, Operation.Missing _ -> 0;
-    };
-  }
-
-  private static long cost(List<Operation> operations) {
-    long sum = 0;
-    for (Operation operation : operations) {
-      sum += cost(operation);
-    }
-    return sum;
-  }
-
-  /**
-   * Whether a write with the given {@link #cost} may be proposed. A cost of 0 is always admitted.
-   */
-  public boolean admitsWrite(long cost) {
-    if (cost == 0) {
-      return true;
-    }
+  /** Whether this many more bytes certainly fit into the key index. */
+  boolean fits(long bytes) {
     limits.refresh();
-    Limit limit = limits.indexBytes();
-    State state = context.statePublisher().state();
-    long used = indexBytes(state) + inFlightBytes.sum();
-    if (used + cost <= limit.value()) {
-      return true;
-    }
-    Tombstones counted = tombstones;
-    if (counted.compactRevision() != state.compactRevision()) {
-      countTombstonesSoon();
-    } else if (used + cost - counted.bytes() / 4 * 3 <= limit.value()) {
-      return true;
-    }
-    refusedPuts.add(used, limit);
-    return false;
+    return indexBytes() + bytes <= limits.indexBytes().value();
   }
 
   /**
-   * Counts an admitted write against the index limit while the write is in flight, that is, until
-   * {@code outcome} completes. Returns {@code outcome}.
+   * Whether {@code write} may be proposed.
+   *
+   * @param bytes what the write and those in flight add to the key index at most
    */
-  public <R> CompletableFuture<R> inFlight(long cost, CompletableFuture<R> outcome) {
-    if (cost > UNCOUNTED_BYTES_MAX) {
-      inFlightBytes.add(cost);
-      var _ = outcome.whenComplete((_, _) -> inFlightBytes.add(-cost));
+  @OnLane("admission")
+  boolean admits(Operation write, long bytes) {
+    if (fits(bytes)) {
+      return true;
     }
-    return outcome;
+    Limit limit = limits.indexBytes();
+    long excess = indexBytes() + bytes - tombstoneBytes() / 4 * 3 - limit.value();
+    Optional<Share> refused =
+        excess <= 0
+            ? Optional.empty()
+            : reserve.findRefusal(write, RESERVE_DIVISOR * excess / limit.value());
+    if (refused.isPresent() && refusedPuts.add(refused.get().name())) {
+      context
+          .log()
+          .warn(
+              "the key index has reached its memory limit, so puts below this prefix are refused;"
+                  + " delete keys and compact, or raise --index-memory-limit or the memory of the"
+                  + " member with the lowest limit",
+              field("prefix", refused.get().name()),
+              field("used", indexBytes()),
+              field("limit", limit.value()),
+              field("limiting-member-id", Long.toHexString(limit.member())));
+    }
+    return refused.isEmpty();
   }
 
   /** Whether another lease may be granted. {@code leases} is the current number of leases. */
-  public boolean admitsLease(int leases) {
+  boolean admitsLease(int leases) {
     limits.refresh();
     Limit limit = limits.leases();
-    if (leases >= limit.value()) {
-      refusedGrants.add(leases, limit);
-      return false;
+    if (leases >= limit.value() && refusedGrants.add("")) {
+      context
+          .log()
+          .warn(
+              "the number of leases has reached its limit, so grants are refused; revoke leases,"
+                  + " or raise --memory-budget of the member with the lowest limit",
+              field("used", leases),
+              field("limit", limit.value()),
+              field("limiting-member-id", Long.toHexString(limit.member())));
     }
-    return true;
+    return leases < limit.value();
   }
 
-  /**
-   * Reports the size of the key index, this member's memory limit for it, and the number of refused
-   * requests.
-   */
-  public void collect(MetricSink sink) {
-    sink.gauge("cairn_index_bytes", "Off-heap memory used or reserved by the key index.")
-        .add(indexBytes(context.statePublisher().state()));
+  void collect(MetricSink sink) {
+    sink.gauge("cairn_index_bytes", "Memory of the key index that counts toward its limit.")
+        .add(indexBytes());
     sink.gauge("cairn_index_limit_bytes", "This member's limit on the memory of the key index.")
         .add(own.indexBytes());
     MetricSink.Values refusals =
         sink.counter(
             "cairn_memory_refusals_total", "Writes refused because a memory limit was reached.");
-    refusals.add(refusedPuts.count.sum(), "limit", "index");
-    refusals.add(refusedGrants.count.sum(), "limit", "leases");
+    refusals.add(refusedPuts.count(), "limit", "index");
+    refusals.add(refusedGrants.count(), "limit", "leases");
   }
 
-  private static long indexBytes(State state) {
-    return state.store().index().chargedBytes();
+  private long indexBytes() {
+    return context.statePublisher().state().store().index().chargedBytes();
   }
 
-  private void countTombstonesSoon() {
-    if (isCountDue.compareAndSet(false, true)) {
-      context.background().execute(this::countTombstones);
-    }
-  }
-
-  private void countTombstones() {
-    isCountDue.set(false);
+  private long tombstoneBytes() {
     try (StateView view = StateView.pin(context.statePublisher())) {
       long revision = view.state().compactRevision();
       if (revision != tombstones.compactRevision()) {
         tombstones = new Tombstones(revision, view.keys().tombstoneBytes(revision));
       }
     }
-  }
-
-  /**
-   * Counts the requests that are refused because of one limit, and logs at most one refusal per
-   * minute.
-   */
-  private final class Refusals {
-    private final String message;
-    private final LongAdder count = new LongAdder();
-
-    // The time of the last log message. Only the thread that succeeds in updating this value logs
-    // the next message.
-    private final AtomicLong loggedNanos =
-        new AtomicLong(context.time().nanos() - LOG_INTERVAL_NANOS);
-
-    Refusals(String message) {
-      this.message = message;
-    }
-
-    void add(long used, Limit limit) {
-      count.increment();
-      long now = context.time().nanos();
-      long logged = loggedNanos.get();
-      if (now - logged >= LOG_INTERVAL_NANOS && loggedNanos.compareAndSet(logged, now)) {
-        context
-            .log()
-            .warn(
-                message,
-                field("used", used),
-                field("limit", limit.value()),
-                field("limiting-member-id", Long.toHexString(limit.member())));
-      }
-    }
+    return tombstones.bytes();
   }
 }

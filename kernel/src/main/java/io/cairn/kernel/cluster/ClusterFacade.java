@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,7 @@ public final class ClusterFacade implements ClusterService {
   private final ServiceContext context;
   private final PeerHealth health;
   private final PeerCalls calls;
+  private final LongFunction<CompletableFuture<?>> checkLearner;
   private final MemberStatus memberStatus;
   private final MemberRegistry members;
   private final boolean strict;
@@ -49,9 +51,18 @@ public final class ClusterFacade implements ClusterService {
   private final PromotionMetrics metrics = new PromotionMetrics();
   private final long timeoutNanos;
 
-  /** Creates the cluster service. */
+  /**
+   * Creates the cluster service.
+   *
+   * @param checkLearner fails if the store does not fit into the learner with this ID
+   */
   public ClusterFacade(
-      ServiceContext context, MemberRegistry members, PeerHealth health, PeerCalls calls) {
+      ServiceContext context,
+      MemberRegistry members,
+      PeerHealth health,
+      PeerCalls calls,
+      LongFunction<CompletableFuture<?>> checkLearner) {
+    this.checkLearner = checkLearner;
     this.context = context;
     this.health = health;
     this.calls = calls;
@@ -216,10 +227,12 @@ public final class ClusterFacade implements ClusterService {
   }
 
   private CompletableFuture<Members> promoteHere(Caller caller, long id) {
+    CompletableFuture<Boolean> applied =
+        applied(context.consensus().status().committedIndex(), APPLY_WAIT_NANOS);
     CompletableFuture<Members> promotion =
-        StoreFutures.then(
-            applied(context.consensus().status().committedIndex(), APPLY_WAIT_NANOS),
-            ready -> change(caller, MemberChange.promote(id), rejectionToPromote(id)));
+        StoreFutures.thenWrite(
+            StoreFutures.then(applied, _ -> checkSize(id)),
+            () -> change(caller, MemberChange.promote(id), rejectionToPromote(id)));
     var _ = promotion.whenComplete((_, failure) -> metrics.promoted(failure));
     return promotion;
   }
@@ -227,6 +240,11 @@ public final class ClusterFacade implements ClusterService {
   /** Reports the metrics. */
   public void collect(MetricSink sink) {
     metrics.collect(sink);
+  }
+
+  private CompletableFuture<?> checkSize(long id) {
+    boolean isLearner = members.membership().findMember(id).filter(Member::learner).isPresent();
+    return isLearner && health.isInSync(id) ? checkLearner.apply(id) : CompletableFuture.allOf();
   }
 
   private @Nullable Reason rejectionToPromote(long id) {

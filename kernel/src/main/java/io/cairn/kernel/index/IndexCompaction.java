@@ -5,6 +5,7 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,10 @@ public final class IndexCompaction {
   private final List<LeafPacking.Pass> packing;
   private final long compactRevision;
   private final int longFrom;
+
+  /** Takes what each dropped record has counted toward the size of the store. */
+  private final LongConsumer freed;
+
   private final PageRows rows = new PageRows(false);
 
   /** The key at which compaction continues; null once every key has been processed. */
@@ -64,7 +69,9 @@ public final class IndexCompaction {
       HistoryPages history,
       List<LeafPacking.Pass> packing,
       long compactRevision,
-      int longFrom) {
+      int longFrom,
+      LongConsumer freed) {
+    this.freed = freed;
     this.slab = slab;
     this.editor = editor;
     this.history = history;
@@ -97,13 +104,7 @@ public final class IndexCompaction {
       if (chain == null) {
         position = compactLeaf(position, sink);
       } else {
-        visited +=
-            chain.step(
-                records - visited,
-                (main, sub, tombstone) -> {
-                  dropped++;
-                  sink.dropped(main, sub, tombstone);
-                });
+        visited += chain.step(records - visited, id -> drop(id, chain.keyLength(), sink));
         longChain = chain.isDone() ? null : chain;
       }
     }
@@ -245,16 +246,18 @@ public final class IndexCompaction {
   private boolean compactRow(int i, DroppedRecords sink) {
     int link = rows.link[i];
     boolean superseded = rows.mod[i] <= compactRevision;
+    int keyLength = rows.length[i] + rows.tailLength[i];
     DeletedPut put = DeletedPut.of(rows, i);
     if (put != null) {
       if (superseded) {
         dropped++;
+        freed.accept(RecordSize.counted(keyLength, rows.valueLength[i]));
         sink.dropped(put.record().modRevision(), put.record().sub(), false);
         rows.setColumns(i, 0, rows.mod[i], 0, rows.sub[i], 0, 0, 0);
       }
     } else if (link != 0 && trims(link, superseded)) {
       split(link, superseded);
-      rows.link[i] = rewriteChain(sink);
+      rows.link[i] = rewriteChain(keyLength, sink);
     }
     boolean stays = rows.version[i] != 0 || rows.mod[i] >= compactRevision;
     if (!stays) {
@@ -268,22 +271,26 @@ public final class IndexCompaction {
    * Copies the surviving records into a new chain, reports the dropped records to {@code sink}, and
    * releases the old chain.
    */
-  private int rewriteChain(DroppedRecords sink) {
+  private int rewriteChain(int keyLength, DroppedRecords sink) {
     int link = 0;
     for (int i = keptCount - 1; i >= 0; i--) {
       int id = kept[i];
       link = history.pushCopy(id, link);
       history.release(id);
     }
-    dropped += goneCount;
     for (int i = goneCount - 1; i >= 0; i--) {
-      int id = gone[i];
-      sink.dropped(
-          HistoryPages.main(slab, id),
-          HistoryPages.sub(slab, id),
-          HistoryPages.version(slab, id) == 0);
-      history.release(id);
+      drop(gone[i], keyLength, sink);
     }
     return link;
+  }
+
+  private void drop(int id, int keyLength, DroppedRecords sink) {
+    dropped++;
+    freed.accept(RecordSize.counted(keyLength, slab, id));
+    sink.dropped(
+        HistoryPages.main(slab, id),
+        HistoryPages.sub(slab, id),
+        HistoryPages.version(slab, id) == 0);
+    history.release(id);
   }
 }

@@ -301,11 +301,24 @@ public final class IndexCursor {
         records * keyLength + valueBytes);
   }
 
+  /** What the records of the current key count toward the size of the store. */
+  public long recordBytes() {
+    long row = Page.row(memory, base, index);
+    int keyLength = keyLength();
+    boolean holdsPut = Page.version(memory, base, row) != 0 || Page.isFolded(memory, base, row);
+    long bytes = holdsPut ? RecordSize.counted(keyLength, Page.valueLength(memory, base, row)) : 0;
+    for (int id = history(); id != 0; id = HistoryPages.link(slab, id)) {
+      bytes += RecordSize.counted(keyLength, slab, id);
+    }
+    return bytes;
+  }
+
   private long size() {
     return olderSize < 0 ? Page.recordSize(memory, base, Page.row(memory, base, index)) : olderSize;
   }
 
-  private int keyLength() {
+  /** The length of the current key. */
+  public int keyLength() {
     long row = Page.row(memory, base, index);
     return Page.prefixLength(memory, base)
         + PageKeys.suffixLength(memory, row)

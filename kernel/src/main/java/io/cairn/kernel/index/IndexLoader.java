@@ -112,6 +112,7 @@ public final class IndexLoader {
   void install(PageRows leaves) {
     if (leaves.count > 0) {
       editor.replaceRoot(PagePacker.raise(slab, batch, leaves));
+      index.writer().countLoaded();
     }
     PageRows leasedLeaves = leasedKeys(leaves);
     if (leasedLeaves.count > 0) {

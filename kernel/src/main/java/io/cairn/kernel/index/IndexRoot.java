@@ -9,5 +9,19 @@ package io.cairn.kernel.index;
  * @param alive the number of keys that exist in this state
  * @param epoch the sequence number of this publication, starting at 1
  * @param leasedPage the root page of the tree of leased keys
+ * @param putBytes the size of all puts that the index has had, by {@link RecordSize#counted}
+ * @param freedBytes the part of it that compactions have removed
  */
-public record IndexRoot(int page, long revision, long alive, long epoch, int leasedPage) {}
+public record IndexRoot(
+    int page,
+    long revision,
+    long alive,
+    long epoch,
+    int leasedPage,
+    long putBytes,
+    long freedBytes) {
+  /** What the records count toward the size of the store. */
+  public long recordBytes() {
+    return putBytes - freedBytes;
+  }
+}

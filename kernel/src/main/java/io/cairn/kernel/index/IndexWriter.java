@@ -33,6 +33,8 @@ public final class IndexWriter implements IndexReader {
   private final HistoryPages history;
   private final LeafPacking packing;
   private long newest;
+  private long putBytes;
+  private long freedBytes;
 
   IndexWriter(
       KeyIndex index, PageSlab slab, TreeEditor editor, LeasedKeys leased, HistoryPages history) {
@@ -99,6 +101,7 @@ public final class IndexWriter implements IndexReader {
       Bytes key, long main, int sub, int valueLength, long lease, Replaced replaced) {
     InvariantViolation.check(!key.isEmpty(), "the key is not empty");
     newest = Math.max(newest, main);
+    putBytes += RecordSize.counted(key.length(), valueLength);
     byte[] array = key.array();
     int leaf = editor.descend(array, key.offset(), key.length());
     PageMemory s = slab.memory(leaf);
@@ -214,7 +217,14 @@ public final class IndexWriter implements IndexReader {
   public IndexRoot publish(long revision) {
     InvariantViolation.check(revision >= newest, "a batch is published at its newest revision");
     newest = revision;
-    return index.publish(editor.root(), revision);
+    return index.publish(editor.root(), revision, putBytes, freedBytes);
+  }
+
+  /** Counts the records of a tree that was loaded in bulk. */
+  void countLoaded() {
+    for (IndexCursor rows = scan(KeyRange.ALL, LATEST); rows.nextRow(); ) {
+      putBytes += rows.recordBytes();
+    }
   }
 
   /**
@@ -231,7 +241,14 @@ public final class IndexWriter implements IndexReader {
    * records. Tests use this method to vary the threshold.
    */
   IndexCompaction compaction(long compactRevision, int longFrom) {
-    return new IndexCompaction(slab, editor, history, packingPasses(), compactRevision, longFrom);
+    return new IndexCompaction(
+        slab,
+        editor,
+        history,
+        packingPasses(),
+        compactRevision,
+        longFrom,
+        bytes -> freedBytes += bytes);
   }
 
   List<LeafPacking.Pass> packingPasses() {

@@ -22,6 +22,9 @@ public final class KeyIndex implements AutoCloseable {
   /** The size of a row with typical columns. */
   private static final int ROW_BYTES = 26;
 
+  /** Gaps beyond this part of the index count toward the limit, because they do take memory. */
+  private static final int GAPS_DIVISOR = 6;
+
   private final PageSlab slab = new PageSlab();
   private final Reclamation reclamation = new Reclamation(slab);
   private final TreeEditor editor = new TreeEditor(slab, reclamation);
@@ -35,6 +38,9 @@ public final class KeyIndex implements AutoCloseable {
 
   /** See {@link #publishedBytes}. Written by the writer, read by all. */
   private volatile long publishedBytes;
+
+  /** See {@link #chargedBytes}. Written by the writer, read by all. */
+  private volatile long chargedBytes;
 
   private final long limitBytes;
 
@@ -55,7 +61,7 @@ public final class KeyIndex implements AutoCloseable {
   public KeyIndex(long limitBytes) {
     this.limitBytes = limitBytes;
     this.admittedBytes = limitBytes;
-    published = new IndexRoot(editor.root(), 0, 0, reclamation.batch(), leased.root());
+    published = new IndexRoot(editor.root(), 0, 0, reclamation.batch(), leased.root(), 0, 0);
     reclamation.nextBatch();
   }
 
@@ -80,13 +86,23 @@ public final class KeyIndex implements AutoCloseable {
     return published;
   }
 
-  IndexRoot publish(int page, long revision) {
+  IndexRoot publish(int page, long revision, long putBytes, long freedBytes) {
     long alive = Tree.alive(slab, page);
-    IndexRoot root = new IndexRoot(page, revision, alive, reclamation.batch(), leased.root());
+    IndexRoot root =
+        new IndexRoot(
+            page, revision, alive, reclamation.batch(), leased.root(), putBytes, freedBytes);
     published = root;
     reclamation.nextBatch();
-    publishedBytes = writtenBytes();
+    long bytes = writtenBytes();
+    long needed = bytes - Math.min(gapBytes(), bytes / GAPS_DIVISOR);
+    publishedBytes = bytes;
+    chargedBytes = needed + Math.max(0, 40 * alive - needed) / 8;
     return root;
+  }
+
+  /** The free space in the pages of both trees. */
+  long gapBytes() {
+    return editor.gapBytes() + leased.gapBytes();
   }
 
   private long writtenBytes() {
@@ -172,12 +188,12 @@ public final class KeyIndex implements AutoCloseable {
   }
 
   /**
-   * The size that counts toward the limit. A deletion takes at most 2.4 times as much. Scattered
-   * deletions widen each row by some bytes, which that factor covers only from 40 bytes per key.
+   * The size that counts toward the limit, without the gaps that a compaction would close. A
+   * deletion takes at most 2.4 times as much. Scattered deletions widen each row by some bytes,
+   * which that factor covers only from 40 bytes per key.
    */
   public long chargedBytes() {
-    long bytes = publishedBytes();
-    return bytes + Math.max(0, 40 * published().alive() - bytes) / 8;
+    return chargedBytes;
   }
 
   /** The number of bytes that the index has allocated from the operating system. */

@@ -36,6 +36,10 @@ final class LeasedKeys {
     return editor.root();
   }
 
+  long gapBytes() {
+    return editor.gapBytes();
+  }
+
   /** Installs a tree that was loaded in bulk. */
   void replaceRoot(int loaded) {
     editor.replaceRoot(loaded);

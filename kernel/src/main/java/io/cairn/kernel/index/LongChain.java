@@ -3,6 +3,7 @@ package io.cairn.kernel.index;
 
 import io.cairn.spi.environment.OnLane;
 import java.util.Arrays;
+import java.util.function.IntConsumer;
 
 /**
  * Compacts a key's history in several steps, when the history is too long for a single step.
@@ -117,8 +118,16 @@ final class LongChain {
     return phase == Phase.DONE;
   }
 
-  /** Processes up to {@code steps} records, and returns the number processed. */
-  int step(int steps, DroppedRecords sink) {
+  int keyLength() {
+    return key.length;
+  }
+
+  /**
+   * Processes up to {@code steps} records, and returns the number processed.
+   *
+   * @param drop reports and releases a record
+   */
+  int step(int steps, IntConsumer drop) {
     int taken = 0;
     while (taken < steps && phase != Phase.DONE) {
       taken++;
@@ -128,7 +137,7 @@ final class LongChain {
             case COPY -> copyNext();
             case RELEASE -> releaseNext();
             case FOLLOW -> followNext();
-            case DROP -> dropNext(sink);
+            case DROP -> dropNext(drop);
             case DONE -> Phase.DONE;
           };
     }
@@ -205,16 +214,11 @@ final class LongChain {
     return Phase.DROP;
   }
 
-  private Phase dropNext(DroppedRecords sink) {
+  private Phase dropNext(IntConsumer drop) {
     if (at == 0) {
       return Phase.DONE;
     }
-    int id = gone.get(--at);
-    sink.dropped(
-        HistoryPages.main(slab, id),
-        HistoryPages.sub(slab, id),
-        HistoryPages.version(slab, id) == 0);
-    history.release(id);
+    drop.accept(gone.get(--at));
     return Phase.DROP;
   }
 

@@ -10,6 +10,9 @@ import io.cairn.spi.store.WireCursor;
 final class RecordSize {
   private static final int LEASE_BITS = 4;
 
+  /** About what a record's revisions, version and checksum take in an engine. */
+  private static final int OVERHEAD_BYTES = 32;
+
   private RecordSize() {}
 
   static long of(int valueLength, long lease) {
@@ -26,6 +29,21 @@ final class RecordSize {
 
   static int valueLength(long size) {
     return (int) (size >>> LEASE_BITS);
+  }
+
+  /**
+   * What a put counts toward the size of the store. A tombstone counts nothing, so that cleaning up
+   * never fills a store. It is smaller than the put that it follows.
+   */
+  static long counted(int keyLength, int valueLength) {
+    return (long) OVERHEAD_BYTES + keyLength + valueLength;
+  }
+
+  /** What a history record counts. */
+  static long counted(int keyLength, PageSlab slab, int id) {
+    return HistoryPages.version(slab, id) == 0
+        ? 0
+        : counted(keyLength, valueLength(HistoryPages.size(slab, id)));
   }
 
   /** The length of the record in {@link io.cairn.spi.store.KeyValueFormat}. */

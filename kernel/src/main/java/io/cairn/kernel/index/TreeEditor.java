@@ -33,14 +33,14 @@ final class TreeEditor {
   private int depth;
   private int root;
   private boolean hasSplit;
+  private long gapBytes;
   private final PageRows leafRows = new PageRows(false);
 
   /** Creates an editor with an empty tree. */
   TreeEditor(PageSlab slab, Reclamation reclamation) {
     this.slab = slab;
     this.reclamation = reclamation;
-    this.root = slab.allocate();
-    Page.init(memory(root), base(root), false, reclamation.batch());
+    this.root = newPage();
   }
 
   int root() {
@@ -51,6 +51,23 @@ final class TreeEditor {
   void replaceRoot(int loaded) {
     discard(root);
     root = loaded;
+    gapBytes = gapsBelow(loaded);
+  }
+
+  /** The free space in the pages of the tree. */
+  long gapBytes() {
+    return gapBytes;
+  }
+
+  /** Adds up the free space in {@code page} and the pages below it. */
+  private long gapsBelow(int page) {
+    PageMemory s = memory(page);
+    long b = base(page);
+    long bytes = (long) Page.CAPACITY - used(page);
+    for (int i = 0; Page.isInner(s, b) && i < Page.count(s, b); i++) {
+      bytes += gapsBelow(Page.child(s, Page.row(s, b, i)));
+    }
+    return bytes;
   }
 
   /**
@@ -150,8 +167,8 @@ final class TreeEditor {
     PageRows further = new PageRows(true);
     for (int begin = 0; begin < rows.count; ) {
       int end = rows.endOfPage(begin, fillBytes);
-      int leaf = slab.allocate();
-      rows.write(begin, end, memory(leaf), base(leaf), reclamation.batch());
+      int leaf = newPage();
+      write(rows, begin, end, leaf);
       if (begin == 0) {
         above.setChild(from, leaf, Tree.alive(slab, leaf));
       } else {
@@ -182,7 +199,9 @@ final class TreeEditor {
     if (Page.columnsHold(s, b, main, 1, sub, valueLength, lease, 0)
         && PageKeys.takes(s, b, key, at, head, tail != 0)) {
       int prefix = Page.prefixLength(s, b);
+      gapBytes += Page.used(s, b);
       long row = PageKeys.insert(s, b, i, key, at + prefix, head - prefix, tail, tailLength);
+      gapBytes -= Page.used(s, b);
       Page.setColumns(s, b, row, main, main, 1, sub, valueLength, lease, 0);
       return;
     }
@@ -216,6 +235,7 @@ final class TreeEditor {
         && PageKeys.takes(
             s, b, promoted.heads, promoted.at[0], promoted.length[0], promoted.tailPage[0] != 0)) {
       int prefix = Page.prefixLength(s, b);
+      gapBytes += Page.used(s, b);
       long row =
           PageKeys.insert(
               s,
@@ -226,6 +246,7 @@ final class TreeEditor {
               promoted.length[0] - prefix,
               promoted.tailPage[0],
               promoted.tailLength[0]);
+      gapBytes -= Page.used(s, b);
       Page.setChild(s, row, promoted.link[0]);
       Page.setChildAlive(s, row, promoted.version[0]);
       return;
@@ -245,7 +266,7 @@ final class TreeEditor {
       top.setChild(0, root, Tree.alive(slab, root));
       addChildren(top, 1, siblings);
       siblings = new PageRows(true);
-      root = slab.allocate();
+      root = newPage();
       spread(top, 0, top.count, root, -1, siblings);
     }
   }
@@ -263,13 +284,13 @@ final class TreeEditor {
    */
   private void spread(PageRows rows, int from, int to, int page, int inserted, PageRows promoted) {
     if (rows.size(from, to) <= Page.CAPACITY) {
-      rows.write(from, to, memory(page), base(page), reclamation.batch());
+      write(rows, from, to, page);
       return;
     }
     hasSplit = true;
     int cut = rows.cut(from, to, inserted);
     spread(rows, from, cut, page, inserted, promoted);
-    int right = slab.allocate();
+    int right = newPage();
     promoted.addSeparator(slab, rows, cut);
     int at = promoted.count - 1;
     spread(rows, cut, to, right, inserted, promoted);
@@ -298,7 +319,7 @@ final class TreeEditor {
    */
   void shrink(PageRows rows) {
     int leaf = path[depth];
-    rows.write(0, rows.count, memory(leaf), base(leaf), reclamation.batch());
+    write(rows, 0, rows.count, leaf);
     if (depth > 0 && rows.count == 0) {
       remove(depth);
     } else {
@@ -318,12 +339,13 @@ final class TreeEditor {
     // first row and loses its key.
     discardTail(rows.tailPage[i == 0 && rows.count > 1 ? 1 : i]);
     rows.remove(i);
-    rows.write(0, rows.count, memory(parent), base(parent), reclamation.batch());
+    write(rows, 0, rows.count, parent);
     if (rows.count > 0) {
       merge(level - 1);
     } else if (level > 1) {
       remove(level - 1);
     } else {
+      gapBytes += used(parent);
       Page.init(memory(parent), base(parent), false, reclamation.batch());
     }
   }
@@ -376,11 +398,11 @@ final class TreeEditor {
       discardTail(above.tailPage[left + 1]);
     }
     int merged = own(leftPage);
-    rows.write(0, rows.count, memory(merged), base(merged), reclamation.batch());
+    write(rows, 0, rows.count, merged);
     discard(rightPage);
     above.setChild(left, merged, rows.alive());
     above.remove(left + 1);
-    above.write(0, above.count, p, pb, reclamation.batch());
+    write(above, 0, above.count, parent);
     return true;
   }
 
@@ -413,6 +435,19 @@ final class TreeEditor {
     return copy;
   }
 
+  private int newPage() {
+    int page = slab.allocate();
+    Page.init(memory(page), base(page), false, reclamation.batch());
+    gapBytes += Page.CAPACITY;
+    return page;
+  }
+
+  private void write(PageRows rows, int from, int to, int page) {
+    gapBytes += used(page);
+    rows.write(from, to, memory(page), base(page), reclamation.batch());
+    gapBytes -= used(page);
+  }
+
   /** Whether the current batch has written the page. */
   boolean isOwn(int page) {
     return Page.epoch(memory(page), base(page)) == reclamation.batch();
@@ -420,6 +455,7 @@ final class TreeEditor {
 
   /** Discards a page of the tree. A page that was never published is freed at once. */
   private void discard(int page) {
+    gapBytes -= Page.CAPACITY - used(page);
     if (isOwn(page)) {
       slab.free(page);
     } else {

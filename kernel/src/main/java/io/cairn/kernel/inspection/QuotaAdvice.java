@@ -35,11 +35,12 @@ public final class QuotaAdvice {
             .orElse(total);
     log.warn(
         total.historyBytes() > total.liveBytes()
-            ? "history fills the store; compact it, clear the alarm, and set or shorten"
-                + " --auto-compaction-retention. 'cairnutl du' shows the details"
-            : "current keys fill the store. If 'etcdctl defrag' frees too little, delete some and"
-                + " compact, or raise --quota-backend-bytes. Then clear the alarm. 'cairnutl du'"
-                + " shows the details",
+            ? "history fills the store; compact it, and set or shorten"
+                + " --auto-compaction-retention. Clear the alarm if there is one. 'cairnutl du'"
+                + " shows the details"
+            : "current keys fill the store; delete some and compact, or raise"
+                + " --quota-backend-bytes. Clear the alarm if there is one. 'cairnutl du' shows"
+                + " the details",
         field("live-bytes", total.liveBytes()),
         field("history-bytes", total.historyBytes()),
         field("largest", cause.name().toString()),

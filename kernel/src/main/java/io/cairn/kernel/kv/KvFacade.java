@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.kv;
 
-import io.cairn.kernel.admission.MemoryAdmission;
+import io.cairn.kernel.admission.WriteAdmission;
 import io.cairn.kernel.apply.Compactor;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.inspection.FootprintReader;
@@ -13,7 +13,6 @@ import io.cairn.kernel.request.Callers;
 import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.request.Permissions;
 import io.cairn.kernel.request.Proposer;
-import io.cairn.kernel.request.Quota;
 import io.cairn.kernel.request.ReadBarrier;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.kernel.request.StoreFutures;
@@ -58,8 +57,7 @@ public final class KvFacade implements KvService {
   private final Proposer proposer;
   private final ReadBarrier barrier;
   private final Callers callers;
-  private final Quota quota;
-  private final MemoryAdmission admission;
+  private final WriteAdmission admission;
   private final Compactor compactor;
   private final RequestMetrics metrics;
   private final ReadExecutor reads;
@@ -68,8 +66,7 @@ public final class KvFacade implements KvService {
   /** Creates the service. */
   public KvFacade(
       ServiceContext context,
-      Quota quota,
-      MemoryAdmission admission,
+      WriteAdmission admission,
       RecordReader records,
       ReadLanes readLanes,
       RevisionPins pins,
@@ -81,7 +78,6 @@ public final class KvFacade implements KvService {
     this.proposer = context.proposer();
     this.barrier = context.barrier();
     this.callers = context.callers();
-    this.quota = quota;
     this.admission = admission;
     this.compactor = compactor;
     this.metrics = metrics;
@@ -188,20 +184,19 @@ public final class KvFacade implements KvService {
   public CompletableFuture<PutResult> put(Caller caller, PutRequest request) {
     try {
       Reason refusal = memberStatus.rejectionFor(caller);
-      if (refusal != null) {
-        return StoreFutures.refused(refusal);
-      }
-      CompletableFuture<Void> alarm = quota.exceededBy(Quota.cost(request));
-      if (alarm != null) {
-        return StoreFutures.then(alarm, raised -> StoreFutures.refused(new Reason.NoSpace()));
-      }
-      refusal = RequestChecks.validate(request);
       return refusal != null
           ? StoreFutures.refused(refusal)
-          : admit(caller, request, new Command.Put(request));
+          : admission.admit(caller, request, () -> runPut(caller, request));
     } catch (RuntimeException | Error failure) {
       return failed(failure);
     }
+  }
+
+  private CompletableFuture<PutResult> runPut(Caller caller, PutRequest request) {
+    Reason refusal = RequestChecks.validate(request);
+    return refusal != null
+        ? StoreFutures.refused(refusal)
+        : propose(caller, new Command.Put(request));
   }
 
   @Override
@@ -233,32 +228,31 @@ public final class KvFacade implements KvService {
           memberStatus.isLearner() && RequestChecks.isReadOnly(request)
               ? memberStatus.rejectionOfRead(caller)
               : memberStatus.rejectionFor(caller);
-      if (refusal != null) {
-        return StoreFutures.refused(refusal);
-      }
-      CompletableFuture<Void> alarm = quota.exceededBy(Quota.cost(request));
-      if (alarm != null) {
-        return StoreFutures.then(alarm, raised -> StoreFutures.refused(new Reason.NoSpace()));
-      }
-      refusal = RequestChecks.validate(request, options.maxTxnOps());
-      if (refusal != null) {
-        return StoreFutures.refused(refusal);
-      }
-      if (!RequestChecks.isReadOnly(request)) {
-        return admit(caller, request, new Command.Txn(request));
-      }
-      long begun = metrics.begun();
-      return metrics.ending(
-          OperationKind.READ_ONLY_TXN,
-          begun,
-          read(
-              caller,
-              request,
-              RequestChecks.isSerializable(request),
-              identity -> readTxn(caller, request)));
+      return refusal != null
+          ? StoreFutures.refused(refusal)
+          : admission.admit(caller, request, () -> runTxn(caller, request));
     } catch (RuntimeException | Error failure) {
       return failed(failure);
     }
+  }
+
+  private CompletableFuture<TxnResult> runTxn(Caller caller, TxnRequest request) {
+    Reason refusal = RequestChecks.validate(request, options.maxTxnOps());
+    if (refusal != null) {
+      return StoreFutures.refused(refusal);
+    }
+    if (!RequestChecks.isReadOnly(request)) {
+      return propose(caller, new Command.Txn(request));
+    }
+    long begun = metrics.begun();
+    return metrics.ending(
+        OperationKind.READ_ONLY_TXN,
+        begun,
+        read(
+            caller,
+            request,
+            RequestChecks.isSerializable(request),
+            identity -> readTxn(caller, request)));
   }
 
   @Override
@@ -296,14 +290,6 @@ public final class KvFacade implements KvService {
           var _ = freed.thenRun(() -> StoreFutures.relay(compacted, future));
         });
     return future;
-  }
-
-  /** Proposes a write, unless the key index lacks the memory for that write. */
-  private <R> CompletableFuture<R> admit(Caller caller, Operation write, Command<R> command) {
-    long cost = MemoryAdmission.cost(write);
-    return admission.admitsWrite(cost)
-        ? admission.inFlight(cost, propose(caller, command))
-        : StoreFutures.refused(new Reason.IndexFull());
   }
 
   private <R> CompletableFuture<R> propose(Caller caller, Command<R> command) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.lease;
 
-import io.cairn.kernel.admission.MemoryAdmission;
+import io.cairn.kernel.admission.WriteAdmission;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.lease.LeaseRegistry.Lease;
 import io.cairn.kernel.options.KernelOptions;
@@ -14,7 +14,6 @@ import io.cairn.kernel.request.Availability;
 import io.cairn.kernel.request.Callers;
 import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.request.Proposer;
-import io.cairn.kernel.request.Quota;
 import io.cairn.kernel.request.ReadBarrier;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.kernel.request.StoreFutures;
@@ -62,8 +61,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
   private final Proposer proposer;
   private final ReadBarrier barrier;
   private final Callers callers;
-  private final Quota quota;
-  private final MemoryAdmission admission;
+  private final WriteAdmission admission;
   private final Lane lane;
   private final LeaseClock clock;
   private final LeaseRenewer renewer;
@@ -90,8 +88,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
       TimeSource leaseTime,
       LeaseRegistry registry,
       ReadLanes readLanes,
-      Quota quota,
-      MemoryAdmission admission,
+      WriteAdmission admission,
       PeerCalls calls,
       Probe probe) {
     KernelOptions options = context.options();
@@ -105,7 +102,6 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
     this.proposer = context.proposer();
     this.barrier = context.barrier();
     this.callers = context.callers();
-    this.quota = quota;
     this.admission = admission;
     this.lane = scheduler.lane("lease");
     this.clock = new LeaseClock(leaseTime);
@@ -172,16 +168,9 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
     if (refusal != null) {
       return StoreFutures.refused(refusal);
     }
-    if (!admission.admitsLease(registry.count())) {
-      return StoreFutures.refused(new Reason.TooManyLeases());
-    }
-    CompletableFuture<Void> alarm = quota.exceededBy(Quota.LEASE_COST);
-    if (alarm != null) {
-      return StoreFutures.then(alarm, raised -> StoreFutures.refused(new Reason.NoSpace()));
-    }
     long chosen = id == 0 ? ids.next() : id;
     Command.LeaseGrant grant = new Command.LeaseGrant(chosen, Math.max(ttlSeconds, minTtlSeconds));
-    return propose(caller, grant);
+    return admission.admitLease(caller, registry.count(), () -> propose(caller, grant));
   }
 
   @Override

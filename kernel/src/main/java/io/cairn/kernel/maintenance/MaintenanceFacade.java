@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.maintenance;
 
+import io.cairn.kernel.admission.SpaceAccount;
 import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.cluster.PeerHealth;
@@ -53,7 +54,7 @@ public final class MaintenanceFacade implements MaintenanceService {
       AlarmRegistry alarms,
       MemberRegistry members,
       PeerHealth health,
-      EngineQuota quota,
+      SpaceAccount account,
       Supplier<CompletableFuture<Void>> compacted,
       Lane reclaimLane,
       RequestMetrics metrics) {}
@@ -76,7 +77,6 @@ public final class MaintenanceFacade implements MaintenanceService {
   private final MemberStatus memberStatus;
   private final EngineScans reads;
   private final SpaceReclaimer spaceReclaimer;
-  private final QuotaRelief relief;
   private final LeaderTransfer transfer;
 
   /**
@@ -84,10 +84,6 @@ public final class MaintenanceFacade implements MaintenanceService {
    * skip millions of deleted records.
    */
   private final LazyLane statusLane;
-
-  // The compactor writes this revision, and the background lane reads it. A published revision may
-  // not have reached the compactor.
-  private volatile long begunCompaction;
 
   /** Creates the maintenance service. */
   public MaintenanceFacade(ServiceContext context, Parts parts) {
@@ -98,13 +94,9 @@ public final class MaintenanceFacade implements MaintenanceService {
     this.reads = new EngineScans(parts.flushed(), context.background(), context.log());
     memberStatus.whenWithdrawn(reads::stopBackups);
     this.spaceReclaimer =
-        new SpaceReclaimer(
-            parts.flushed(), parts.reclaimLane(), parts.quota()::refresh, context.log());
+        new SpaceReclaimer(parts.flushed(), parts.reclaimLane(), parts.account(), context.log());
     this.transfer =
         new LeaderTransfer(memberStatus, context.consensus(), parts.health(), context.log());
-    this.begunCompaction = context.statePublisher().state().compactRevision();
-    this.relief = new QuotaRelief(context.time(), this::reclaimWhenCompacted);
-    parts.quota().whenNear(this::relieveQuota);
   }
 
   /**
@@ -112,7 +104,6 @@ public final class MaintenanceFacade implements MaintenanceService {
    * are closed. The background lane must keep running until then.
    */
   public CompletableFuture<Void> stop() {
-    parts.quota().whenNear(_ -> {});
     spaceReclaimer.stop();
     return reads.stop();
   }
@@ -168,7 +159,7 @@ public final class MaintenanceFacade implements MaintenanceService {
   private void completeStatus(CompletableFuture<Status> result) {
     StorageSize size;
     try {
-      size = parts.flushed().engine().size();
+      size = parts.account().measure();
     } catch (RuntimeException | Error e) {
       result.completeExceptionally(StoreFutures.unwrapped(e));
       return;
@@ -197,22 +188,8 @@ public final class MaintenanceFacade implements MaintenanceService {
     // Wait until compactions have freed their records. When a store is full, the operator compacts
     // it, defragments it and disarms the alarm. If defragmentation returned before the space was
     // free, the alarm would be raised again.
-    return context.administer(caller, this::reclaimWhenCompacted);
-  }
-
-  private void relieveQuota(long bytesLeft) {
-    // The quota is sampled before the member has started.
-    if (memberStatus.leadership().leader() != 0) {
-      relief.relieve(begunCompaction, bytesLeft, isFull());
-    }
-  }
-
-  private boolean isFull() {
-    return !parts.alarms().list(Alarm.Kind.NOSPACE).isEmpty();
-  }
-
-  private CompletableFuture<Void> reclaimWhenCompacted() {
-    return StoreFutures.then(parts.compacted().get(), done -> spaceReclaimer.reclaim());
+    return context.administer(
+        caller, () -> StoreFutures.then(parts.compacted().get(), _ -> spaceReclaimer.reclaim()));
   }
 
   @Override
@@ -248,10 +225,6 @@ public final class MaintenanceFacade implements MaintenanceService {
    * hash from now on.
    */
   public CompletableFuture<?> beforeFreeing(AppliedCompaction compaction) {
-    begunCompaction = compaction.revision();
-    if (isFull()) {
-      relief.relieve(compaction.revision(), 0, true);
-    }
     Supplier<IndexView> indexes =
         () -> {
           StateView view = StateView.pin(context.statePublisher());

@@ -3,11 +3,11 @@ package io.cairn.kernel.maintenance;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.kernel.admission.SpaceAccount;
 import io.cairn.kernel.state.FlushedEngine;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.ThreadSafe;
-import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class SpaceReclaimer {
   private final FlushedEngine flushed;
   private final Lane lane;
-  private final Runnable whenDone;
+  private final SpaceAccount account;
   private final EventLog log;
 
   // The next reclaim operation, which has not started yet. It is waiting for a flush to finish or
@@ -32,10 +32,10 @@ final class SpaceReclaimer {
   // The stopping thread sets this flag, and the lane reads it.
   private volatile boolean stopped;
 
-  SpaceReclaimer(FlushedEngine flushed, Lane lane, Runnable whenDone, EventLog log) {
+  SpaceReclaimer(FlushedEngine flushed, Lane lane, SpaceAccount account, EventLog log) {
     this.flushed = flushed;
     this.lane = lane;
-    this.whenDone = whenDone;
+    this.account = account;
     this.log = log;
   }
 
@@ -69,25 +69,23 @@ final class SpaceReclaimer {
     synchronized (this) {
       waiting = null;
     }
-    StorageEngine engine = flushed.engine();
     try {
-      log.info("starting defragment", field("current-db-size-bytes", size(engine)));
-      engine.reclaim();
+      log.info("starting defragment", field("current-db-size-bytes", size()));
+      flushed.engine().reclaim();
       if (stopped) {
         mine.completeExceptionally(new StoreException(new Reason.Stopped()));
         return;
       }
-      log.info("finished defragment", field("current-db-size-bytes", size(engine)));
+      log.info("finished defragment", field("current-db-size-bytes", size()));
     } catch (StorageException e) {
       log.error("failed to defragment", field("error", e.toString()));
       mine.completeExceptionally(new StoreException(new Reason.Internal(e.toString())));
       return;
     }
-    whenDone.run();
     mine.complete(null);
   }
 
-  private static long size(StorageEngine engine) {
-    return engine.size().allocatedBytes();
+  private long size() {
+    return account.measure().allocatedBytes();
   }
 }

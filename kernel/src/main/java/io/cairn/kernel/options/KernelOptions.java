@@ -153,8 +153,16 @@ public record KernelOptions(
    * @param cacheBytes the size of the cache of records, without what it borrows
    * @param leaseBytes the memory of leases at which grants are refused
    * @param indexBytes the size of the key index at which puts are refused
+   * @param holdsData whether the engine keeps its data on the heap. The quota then protects the
+   *     heap
    */
-  public record Memory(long recentBytes, long cacheBytes, long leaseBytes, long indexBytes) {
+  public record Memory(
+      long recentBytes, long cacheBytes, long leaseBytes, long indexBytes, boolean holdsData) {
+    /** The limits beside an engine with files. */
+    public Memory(long recentBytes, long cacheBytes, long leaseBytes, long indexBytes) {
+      this(recentBytes, cacheBytes, leaseBytes, indexBytes, false);
+    }
+
     /** Gives leases as much as the cache, and sets no limit on the key index. */
     public Memory(long recentBytes, long cacheBytes) {
       this(recentBytes, cacheBytes, cacheBytes, Long.MAX_VALUE);
@@ -162,7 +170,7 @@ public record KernelOptions(
 
     /** A copy with a limit on the key index. */
     public Memory withIndexBytes(long limit) {
-      return new Memory(recentBytes, cacheBytes, leaseBytes, limit);
+      return new Memory(recentBytes, cacheBytes, leaseBytes, limit, holdsData);
     }
   }
 

@@ -36,6 +36,7 @@ final class PeerCodec {
   private static final byte SOUNDNESS = 20;
   private static final byte CONTRADICTED = 21;
   private static final byte SERVING = 22;
+  private static final byte FITS = 23;
   private static final int HEAD_BYTES = 2;
 
   /**
@@ -47,7 +48,8 @@ final class PeerCodec {
           new Reason.MemberNotFound(),
           new Reason.MemberNotLearner(),
           new Reason.LearnerNotReady(),
-          new Reason.NotEnoughStarted());
+          new Reason.NotEnoughStarted(),
+          PeerRequest.Fits.REFUSAL);
 
   private PeerCodec() {}
 
@@ -68,6 +70,7 @@ final class PeerCodec {
       case PeerRequest.Soundness() -> message(SOUNDNESS);
       // Earlier releases ignore the field, and their response proves that they can be reached.
       case PeerRequest.Serving() -> message(SOUNDNESS, SERVING);
+      case PeerRequest.Fits() -> message(SOUNDNESS, FITS);
       case PeerRequest.Contradicted(long revision) -> message(CONTRADICTED, revision);
       case PeerRequest.MemoryLimits() -> message(MEMORY_LIMITS);
       case PeerRequest.Trace(long requestId, String context) -> trace(requestId, context);
@@ -98,10 +101,12 @@ final class PeerCodec {
         case COMPARED ->
             new PeerRequest.Compared(position(in), below(Long.MAX_VALUE, in), in.getLong());
         case MEMORY_LIMITS -> new PeerRequest.MemoryLimits();
-        case SOUNDNESS ->
-            in.hasRemaining() && in.getLong() == SERVING
-                ? new PeerRequest.Serving()
-                : new PeerRequest.Soundness();
+        case SOUNDNESS -> {
+          long variant = in.hasRemaining() ? in.getLong() : SOUNDNESS;
+          yield variant == SERVING
+              ? new PeerRequest.Serving()
+              : variant == FITS ? new PeerRequest.Fits() : new PeerRequest.Soundness();
+        }
         case CONTRADICTED -> new PeerRequest.Contradicted(in.getLong());
         case TRACE -> new PeerRequest.Trace(in.getLong(), US_ASCII.decode(in).toString());
         default -> throw new IllegalArgumentException("unknown request type " + kind);

@@ -3,6 +3,8 @@ package io.cairn.kernel.peer;
 
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.Refusal;
 
 /** A request to another member's kernel. Most requests go to the leader. */
 public sealed interface PeerRequest {
@@ -56,6 +58,19 @@ public sealed interface PeerRequest {
    * Asks whether the member serves promptly. An earlier release responds as to {@link Soundness}.
    */
   record Serving() implements PeerRequest {}
+
+  /**
+   * Asks whether the store fits into the member's quota. An earlier release responds as to {@link
+   * Soundness}.
+   */
+  record Fits() implements PeerRequest {
+    /** The reason with which a member says no. */
+    public static final Reason REFUSAL =
+        new Reason.Refused(
+            Refusal.FAILED_PRECONDITION,
+            "cairn: the store exceeds the learner's quota; restart the learner with a larger"
+                + " --quota-backend-bytes. A backend without compression needs more");
+  }
 
   /** Tells the receiver that its data at {@code revision} differs from the data of a majority. */
   record Contradicted(long revision) implements PeerRequest {}

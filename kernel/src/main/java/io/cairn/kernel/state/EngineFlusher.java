@@ -111,6 +111,8 @@ public final class EngineFlusher implements FlushedEngine {
   // The number of durability barriers so far. It is written under `commits`. Any thread may compare
   // two readings to learn whether a barrier occurred in between.
   private volatile long barrierCount;
+  // Written under `commits`. A stale value makes the store look fuller.
+  private volatile long committedPutBytes;
 
   /**
    * Creates a flusher that starts from the currently published state. That state must already be
@@ -137,6 +139,7 @@ public final class EngineFlusher implements FlushedEngine {
     this.throttling = throttling;
     this.whenDamaged = whenDamaged;
     this.newest = recovered;
+    this.committedPutBytes = recovered.index().putBytes();
     this.committedIndex = recovered.appliedIndex();
     // The engine's recovered state is not guaranteed to survive another crash (S4), so the log must
     // not be truncated before the first barrier. Issue that barrier at once. It is cheap, since
@@ -327,6 +330,11 @@ public final class EngineFlusher implements FlushedEngine {
     return loggedIndex;
   }
 
+  /** The {@code putBytes} of the key index in the newest state that the engine has. */
+  public long committedPutBytes() {
+    return committedPutBytes;
+  }
+
   /** The number of commits to the engine so far. */
   public long commitCount() {
     return commitCount.sum();
@@ -356,6 +364,7 @@ public final class EngineFlusher implements FlushedEngine {
     synchronized (commits) {
       State state = installed.get();
       engine = state.store().engine();
+      committedPutBytes = state.index().putBytes();
       committedIndex = state.appliedIndex();
       durableIndex = state.appliedIndex();
       bytesSinceBarrier = 0;
@@ -549,6 +558,7 @@ public final class EngineFlusher implements FlushedEngine {
       commitCount.increment();
       if (state != null) {
         committedIndex = state.appliedIndex();
+        committedPutBytes = state.putBytes();
       }
       mutations.clear();
       if (state != null

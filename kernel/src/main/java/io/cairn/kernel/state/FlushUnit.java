@@ -10,6 +10,7 @@ import java.util.List;
  * itself is processed.
  *
  * @param end the position in the recent log at which the state's records end
+ * @param putBytes that of the state's key index
  * @param mutations the mutations since the previous state. They change the small tables or delete
  *     compacted records
  * @param commandBytes the size of the commands since the previous state
@@ -22,6 +23,7 @@ record FlushUnit(
     long revision,
     long compactRevision,
     long end,
+    long putBytes,
     List<Mutation> mutations,
     long commandBytes,
     long operations,
@@ -46,6 +48,7 @@ record FlushUnit(
         state.revision(),
         state.compactRevision(),
         state.recent().end(),
+        state.index().putBytes(),
         mutations,
         commandBytes,
         mutations.size() + state.revision() - previousRevision,

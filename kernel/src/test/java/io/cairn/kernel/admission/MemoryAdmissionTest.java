@@ -23,7 +23,9 @@ import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.TxnRequest;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
@@ -39,7 +41,7 @@ final class MemoryAdmissionTest {
   private static final String OTHER_URL = "http://127.0.0.9:2380";
   private static final DeleteRequest EVERYTHING = new DeleteRequest(KeyRange.ALL, false);
 
-  private final KernelWorld world = new KernelWorld(options());
+  private KernelWorld world = new KernelWorld(options(LIMIT));
 
   @AfterEach
   void close() {
@@ -67,6 +69,32 @@ final class MemoryAdmissionTest {
   }
 
   @Test
+  void smallPrefixGoesOnUntilTheReserveIsUsed() {
+    long limit = 8 * LIMIT;
+    world.close();
+    world = new KernelWorld(options(limit));
+    fill(i -> put("/queue/" + i + "k".repeat(200), 0));
+
+    assertThat(fill(_ -> put("/app/leader", 0))).isGreaterThan(500);
+    assertThat(index().chargedBytes()).isBetween(limit + limit / 40, limit + limit / 32 + 4096);
+    assertThat(world.logged).anyMatch(line -> line.matches(".*memory limit.*/queue/.*"));
+  }
+
+  @Test
+  void gapsThatScatteredChangesLeaveDoNotCount() {
+    Random random = new Random(2);
+    List<String> keys = new ArrayList<>();
+    while (index().publishedBytes() < LIMIT) {
+      keys.add("/sessions/%016x%016x".formatted(random.nextLong(), random.nextLong()));
+      assertThat(isAdmitted(put(keys.getLast(), 0))).isTrue();
+    }
+
+    fill(i -> put(keys.get(i) + "+", 0));
+
+    assertThat(index().publishedBytes()).isBetween(LIMIT + LIMIT / 20, LIMIT + LIMIT / 5);
+  }
+
+  @Test
   void olderRevisionsCountUntilTheyAreCompacted() {
     fill(_ -> put(0, 8, 0));
 
@@ -88,8 +116,8 @@ final class MemoryAdmissionTest {
 
   @Test
   void onlyTransactionsThatMayPutAreRefused() {
-    fill(i -> put(i, 70, 0));
-    List<Operation> nested = List.of(new TxnRequest(List.of(), List.of(), List.of(put(0, 70, 0))));
+    PutRequest refused = put(fill(i -> put(i, 70, 0)), 70, 0);
+    List<Operation> nested = List.of(new TxnRequest(List.of(), List.of(), List.of(refused)));
 
     assertThat(world.refused(kv().txn(Caller.LOCAL, new TxnRequest(List.of(), nested, List.of()))))
         .isEqualTo(new Reason.IndexFull());
@@ -181,13 +209,16 @@ final class MemoryAdmissionTest {
   }
 
   private static PutRequest put(int number, int keyBytes, long lease) {
-    String key = "%08d".formatted(number) + "k".repeat(keyBytes - 8);
+    return put("%08d".formatted(number) + "k".repeat(keyBytes - 8), lease);
+  }
+
+  private static PutRequest put(String key, long lease) {
     return new PutRequest(Bytes.utf8(key), Bytes.EMPTY, lease, false, false, false);
   }
 
-  private static KernelOptions options() {
+  private static KernelOptions options(long limit) {
     TestOptions options = new TestOptions();
-    options.memory = options.memory.withIndexBytes(LIMIT);
+    options.memory = options.memory.withIndexBytes(limit);
     return options.build();
   }
 }

@@ -4,6 +4,7 @@ package io.cairn.kernel.index;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.KeyRange;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,6 +21,7 @@ final class IndexAudit {
   private final Map<Integer, Integer> slotsOfHistoryPage = new HashMap<>();
   private final Map<Long, List<Bytes>> leased = new HashMap<>();
   private @Nullable Bytes previous;
+  private long gapBytes;
 
   private IndexAudit(PageSlab slab) {
     this.slab = slab;
@@ -37,6 +39,13 @@ final class IndexAudit {
     audit.previous = null;
     audit.visit(root.leasedPage(), null, null);
     audit.checkLeases(index);
+    assertThat(index.gapBytes()).as("free space in pages").isEqualTo(audit.gapBytes);
+    long recordBytes = 0;
+    for (IndexCursor rows = index.writer().scan(KeyRange.ALL, IndexReader.LATEST);
+        rows.nextRow(); ) {
+      recordBytes += rows.recordBytes();
+    }
+    assertThat(root.recordBytes()).as("size of the records").isEqualTo(recordBytes);
     audit.slotsOfHistoryPage.forEach((page, slots) ->
         assertThat(HistoryPages.used(index.slab(), page))
             .as("slots in use of history page %s", page)
@@ -71,6 +80,7 @@ final class IndexAudit {
     long b = PageSlab.base(page);
     int count = Page.count(s, b);
     assertThat(Page.used(s, b)).isLessThanOrEqualTo(Page.CAPACITY);
+    gapBytes += Page.CAPACITY - Page.used(s, b);
     if (!Page.isInner(s, b)) {
       return visitLeaf(page, s, b, from, to);
     }

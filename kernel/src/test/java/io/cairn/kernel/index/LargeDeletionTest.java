@@ -100,6 +100,24 @@ final class LargeDeletionTest {
     checkPeakAndRestart(chargedBytes);
   }
 
+  /** The limit does not count the gaps that scattered insertions leave. */
+  @ParameterizedTest
+  @FieldSource("STORES")
+  void deletionOfAnIndexWithGapsFits(Store store) {
+    List<Bytes> keys = new ArrayList<>(fill(store));
+    for (int i = 0; i < KEYS; i += 50) {
+      keys.add(Bytes.utf8(keys.get(i).toUtf8() + "+"));
+      writer.put(keys.getLast(), ++revision, 0, VALUE.length(), 0);
+      writer.publish(revision);
+    }
+    long charged = index.chargedBytes();
+    Collections.sort(keys);
+
+    delete(keys);
+
+    assertThat((double) peakBytes / charged).isLessThan(PEAK_FACTOR);
+  }
+
   private List<Bytes> fill(Store store) {
     List<Bytes> keys =
         IntStream.range(0, KEYS)

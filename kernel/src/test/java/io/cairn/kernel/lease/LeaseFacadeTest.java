@@ -67,18 +67,6 @@ final class LeaseFacadeTest {
   }
 
   @Test
-  void grantBeyondTheQuotaIsRefusedOnceTheAlarmIsRaised() {
-    world.quotaExceeded = new CompletableFuture<>();
-    var granted = world.leases.grant(Caller.LOCAL, 1, 60).toCompletableFuture();
-    assertThat(granted).isNotDone();
-
-    world.quotaExceeded.complete(null);
-
-    assertThat(reasonOf(granted)).isEqualTo(new Reason.NoSpace());
-    assertThat(world.proposed).isEmpty();
-  }
-
-  @Test
   void generatedIdsArePositiveDistinctAndContainMember() {
     HashSet<Long> ids = new HashSet<>();
     for (int i = 0; i < 1000; i++) {

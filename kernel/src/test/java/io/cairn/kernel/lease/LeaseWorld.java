@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.lease;
 
-import io.cairn.kernel.admission.MemoryAdmission;
+import io.cairn.kernel.admission.SpaceAccount;
+import io.cairn.kernel.admission.WriteAdmission;
+import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.peer.PeerCalls;
@@ -46,7 +48,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of a member that leases need: commands are applied when the test says so, in the
@@ -73,7 +74,6 @@ final class LeaseWorld implements Proposer, Consensus {
   final LeaseFacade leases;
   final ServiceContext context;
   final long self;
-  @Nullable CompletableFuture<Void> quotaExceeded;
   boolean appliesAtOnce = true;
   private long grants;
   boolean confirmsLeadership = true;
@@ -106,6 +106,7 @@ final class LeaseWorld implements Proposer, Consensus {
               PeerRequest.Compared _,
               PeerRequest.Soundness _,
               PeerRequest.Serving _,
+              PeerRequest.Fits _,
               PeerRequest.Contradicted _,
               PeerRequest.Inspect _,
               PeerRequest.MemoryLimits _,
@@ -134,8 +135,13 @@ final class LeaseWorld implements Proposer, Consensus {
             time,
             registry,
             new ReadLanes(time),
-            cost -> this.quotaExceeded,
-            new MemoryAdmission(context, calls),
+            new WriteAdmission(
+                context,
+                calls,
+                new SpaceAccount(
+                    statePublisher, store.engine(), () -> 0, registry::count, time, false),
+                new AlarmRegistry(),
+                () -> {}),
             calls,
             Probe.NONE);
   }

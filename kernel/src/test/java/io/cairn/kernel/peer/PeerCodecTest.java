@@ -39,6 +39,7 @@ final class PeerCodecTest {
           new PeerResponse.Refused(new Reason.MemberNotLearner()),
           new PeerResponse.Refused(new Reason.LearnerNotReady()),
           new PeerResponse.Refused(new Reason.NotEnoughStarted()),
+          new PeerResponse.Refused(PeerRequest.Fits.REFUSAL),
           new PeerResponse.NotNow());
 
   @ParameterizedTest
@@ -54,6 +55,14 @@ final class PeerCodecTest {
   @FieldSource("ANSWERS")
   void answerArrivesAsItWasSent(PeerResponse answer) {
     assertThat(PeerCodec.decodeResponse(PeerCodec.encode(answer))).isEqualTo(answer);
+  }
+
+  @Test
+  void questionOfTheQuotaBeginsAsOneThatEveryReleaseKnows() {
+    Bytes message = PeerCodec.encode(new PeerRequest.Fits());
+
+    assertThat(PeerCodec.decodeRequest(message)).isEqualTo(new PeerRequest.Fits());
+    assertThat(PeerCodec.decodeRequest(message.slice(0, 2))).isEqualTo(new PeerRequest.Soundness());
   }
 
   @Test

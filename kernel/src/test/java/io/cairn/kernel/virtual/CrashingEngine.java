@@ -9,6 +9,7 @@ import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageOptions;
+import io.cairn.spi.storage.StorageSize;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.store.Bytes;
 import java.io.IOException;
@@ -26,6 +27,7 @@ public final class CrashingEngine implements ForwardingEngine {
   private int durable;
   private boolean failing;
   private boolean failed;
+  private volatile int compression = 1;
 
   /** An empty engine. */
   public CrashingEngine() {
@@ -78,6 +80,20 @@ public final class CrashingEngine implements ForwardingEngine {
   @Override
   public StorageEngine delegate() {
     return engine;
+  }
+
+  /** Makes the engine report this many times less than it holds. */
+  public void compress(int factor) {
+    compression = factor;
+  }
+
+  @Override
+  public StorageSize size() {
+    if (hasFailed()) {
+      throw new StorageException.Refused("an earlier commit failed");
+    }
+    StorageSize size = engine.size();
+    return new StorageSize(size.allocatedBytes(), size.inUseBytes() / compression);
   }
 
   /** Fails the next commit, and refuses everything after it (S7, S8). */

@@ -24,6 +24,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -182,13 +184,37 @@ final class ConsoleHealthIT {
           "is history, and large takes 100%",
           "--auto-compaction-retention");
 
-      String revision = health().replaceAll("(?s).*etcdctl compact (\\d+).*", "$1");
+      String revision = health().replaceAll("(?s).*etcdctl compact --physical (\\d+).*", "$1");
       server.post("/v3/kv/compaction", "{\"revision\":%s,\"physical\":true}".formatted(revision));
-      server.post("/v3/maintenance/defragment", "{}");
       browser.click("button", "Clear the alarm");
       browser.click("button", "Clear");
       browser.awaitText(HEALTHY);
       assertThat(server.put("/kv/after", "x").statusCode()).isEqualTo(204);
+    }
+  }
+
+  @Test
+  void refusedPrefixIsNamedAsText(@TempDir Path directory) throws Exception {
+    try (HttpServer server =
+        HttpServer.start(directory, "--quota-backend-bytes=400000", "--max-request-bytes=10000")) {
+      browser.open(server.console(""));
+      browser.awaitText(HEALTHY);
+
+      AtomicInteger keys = new AtomicInteger();
+      Random random = new Random(1);
+      Eventually.holds(
+          "the prefix is refused",
+          TIMEOUT,
+          () ->
+              server
+                  .put(
+                      "/kv/%3Cb%3E%22queue/" + keys.incrementAndGet(),
+                      new String(random.ints(9000, '!', '~').toArray(), 0, 9000))
+                  .body()
+                  .contains("space exceeded"));
+
+      assertNamed("The storage quota has refused puts below <b>\"queue/", "Smaller prefixes go on");
+      assertThat(server.put("/kv/app/leader", "x").statusCode()).isEqualTo(204);
     }
   }
 

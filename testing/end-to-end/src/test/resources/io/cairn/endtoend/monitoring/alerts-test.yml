@@ -132,6 +132,8 @@ tests:
         values: '95x30'
       - series: 'etcd_server_quota_backend_bytes{instance="m1",job="cairn"}'
         values: '100x30'
+      - series: 'cairn_refused_prefix{instance="m1",job="cairn",limit="quota",prefix="/queue/"}'
+        values: '_x18 1 stale'
       - series: 'cairn_index_bytes{instance="m1",job="cairn"}'
         values: '92x30'
       - series: 'cairn_index_limit_bytes{instance="m1",job="cairn"}'
@@ -151,6 +153,18 @@ tests:
             exp_annotations:
               summary: 'm1 uses 95% of its quota; at 100 % it refuses puts'
               action: Compact, delete keys, or raise --quota-backend-bytes.
+      - eval_time: 20m
+        alertname: CairnPrefixRefused
+        exp_alerts:
+          - exp_labels:
+              instance: m1
+              job: cairn
+              limit: quota
+              prefix: /queue/
+              severity: critical
+            exp_annotations:
+              summary: 'm1 refuses puts below /queue/, which fills its quota'
+              action: Stop the client that writes there, delete its keys, and compact. Writes then resume.
       - eval_time: 20m
         alertname: CairnIndexNearlyFull
         exp_alerts:

@@ -1,0 +1,204 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.admission;
+
+import io.cairn.kernel.cluster.AlarmRegistry;
+import io.cairn.kernel.index.KeyIndex;
+import io.cairn.kernel.peer.PeerCalls;
+import io.cairn.kernel.peer.PeerRequest;
+import io.cairn.kernel.peer.PeerResponse;
+import io.cairn.kernel.request.Permissions;
+import io.cairn.kernel.request.ServiceContext;
+import io.cairn.kernel.request.StoreFutures;
+import io.cairn.kernel.request.WaitingRequests;
+import io.cairn.spi.environment.LazyLane;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.metrics.MetricSink;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.DeleteRequest;
+import io.cairn.spi.store.Operation;
+import io.cairn.spi.store.PutRequest;
+import io.cairn.spi.store.RangeRequest;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.TxnRequest;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+
+/**
+ * Decides whether there is room for a write. One that certainly fits is proposed at once. Any other
+ * is judged on a lane, where the figures can be brought up to date first.
+ */
+@ThreadSafe
+public final class WriteAdmission {
+  /** A lease has no key, and so no share of the store. */
+  private static final Operation NO_PUTS = new TxnRequest(List.of(), List.of(), List.of());
+
+  private final ServiceContext context;
+  private final PeerCalls calls;
+  private final Quota quota;
+  private final MemoryAdmission memory;
+  private final LazyLane lane;
+
+  // What the writes in flight may add to the store and to the key index.
+  private final LongAdder storeBytes = new LongAdder();
+  private final LongAdder indexBytes = new LongAdder();
+
+  /**
+   * Creates an instance, before the first entry is applied.
+   *
+   * @param explain logs what fills the store
+   */
+  public WriteAdmission(
+      ServiceContext context,
+      PeerCalls calls,
+      SpaceAccount account,
+      AlarmRegistry alarms,
+      Runnable explain) {
+    this.context = context;
+    this.calls = calls;
+    this.quota = new Quota(context, account, alarms, explain);
+    this.memory = new MemoryAdmission(context, calls);
+    this.lane = new LazyLane(context.scheduler(), "admission");
+  }
+
+  /** Calls {@code propose} if there is room for {@code write}. Only puts need room. */
+  public <R> CompletableFuture<R> admit(
+      Caller caller, Operation write, Supplier<CompletableFuture<R>> propose) {
+    // The first estimate is etcd's.
+    long store = cost(write, put -> 256L + put.key().length() + put.value().length());
+    long index =
+        cost(write, put -> KeyIndex.bytesOfKey(put.key().length()) * (put.lease() == 0 ? 1 : 2));
+    return store == 0 ? propose.get() : admit(caller, write, store, index, propose);
+  }
+
+  /** Calls {@code propose} if there is room for a lease, in addition to {@code leases}. */
+  public <R> CompletableFuture<R> admitLease(
+      Caller caller, int leases, Supplier<CompletableFuture<R>> propose) {
+    return memory.admitsLease(leases)
+        ? admit(caller, NO_PUTS, SpaceAccount.LEASE_BYTES, 0, propose)
+        : StoreFutures.refused(new Reason.TooManyLeases());
+  }
+
+  private <R> CompletableFuture<R> admit(
+      Caller caller,
+      Operation write,
+      long store,
+      long index,
+      Supplier<CompletableFuture<R>> propose) {
+    if (quota.fits(storeBytes.sum() + store)
+        && (index == 0 || memory.fits(indexBytes.sum() + index))) {
+      return inFlight(store, index, propose.get());
+    }
+    // The verdict shows whether a key exists, which only a permitted caller may learn.
+    CompletableFuture<?> verdict =
+        context
+            .callers()
+            .read(
+                caller,
+                (access, identity) -> Permissions.rejectionFor(access, identity, write),
+                _ -> onLane(() -> judge(write, store, index)));
+    context.memberStatus().waiting().add(WaitingRequests.Kind.WRITE, caller, verdict);
+    return StoreFutures.thenWrite(verdict, () -> inFlight(store, index, propose.get()));
+  }
+
+  private CompletableFuture<?> judge(Operation write, long store, long index) {
+    return index == 0 || memory.admits(write, indexBytes.sum() + index)
+        ? quota.judge(write, storeBytes.sum() + store)
+        : StoreFutures.refused(new Reason.IndexFull());
+  }
+
+  private <R> CompletableFuture<R> inFlight(long store, long index, CompletableFuture<R> outcome) {
+    storeBytes.add(store);
+    indexBytes.add(index);
+    var _ =
+        outcome.whenComplete((_, _) -> {
+          storeBytes.add(-store);
+          indexBytes.add(-index);
+        });
+    return outcome;
+  }
+
+  /** A transaction costs as much as its more expensive branch. */
+  private static long cost(Operation operation, ToLongFunction<PutRequest> ofPut) {
+    return switch (operation) {
+      case PutRequest put -> ofPut.applyAsLong(put);
+      case TxnRequest txn -> Math.max(cost(txn.success(), ofPut), cost(txn.failure(), ofPut));
+      case RangeRequest _, DeleteRequest _, Operation.Missing _ -> 0;
+    };
+  }
+
+  private static long cost(List<Operation> operations, ToLongFunction<PutRequest> ofPut) {
+    long sum = 0;
+    for (Operation operation : operations) {
+      sum += cost(operation, ofPut);
+    }
+    return sum;
+  }
+
+  /**
+   * Fails if the store fits into this member's quota, but not into that of {@code learner}, which
+   * would stop all writes as a voter. A learner that does not respond passes, as in etcd.
+   */
+  public CompletableFuture<?> checkLearner(long learner) {
+    long timeoutNanos = context.options().electionMillis() * 1_000_000L / 2;
+    return StoreFutures.then(
+        calls.ask(learner, new PeerRequest.Fits(), timeoutNanos).handle((response, _) -> response),
+        response ->
+            response instanceof PeerResponse.Refused(Reason reason)
+                ? StoreFutures.then(
+                    isOverQuota(),
+                    isOver -> isOver ? CompletableFuture.allOf() : StoreFutures.refused(reason))
+                : CompletableFuture.allOf());
+  }
+
+  /** Responds to {@link #checkLearner}, once this member has the whole store. */
+  public CompletableFuture<PeerResponse> reportFit() {
+    return StoreFutures.then(context.barrier().pass(), _ -> isOverQuota())
+        .thenApply(isOver ->
+            isOver ? new PeerResponse.Refused(PeerRequest.Fits.REFUSAL) : new PeerResponse.Sound());
+  }
+
+  /** Warns if the store does not fit. Call this method when the member has caught up. */
+  public void warnIfOverQuota() {
+    var _ =
+        isOverQuota()
+            .thenAccept(isOver -> {
+              if (isOver) {
+                quota.warn(
+                    "this member begins above its quota, so puts through it can be refused or"
+                        + " raise the alarm. If it is new or has another backend, restart it with"
+                        + " a larger --quota-backend-bytes");
+              }
+            });
+  }
+
+  private CompletableFuture<Boolean> isOverQuota() {
+    return quota.fits(0)
+        ? CompletableFuture.completedFuture(false)
+        : onLane(() -> CompletableFuture.completedFuture(quota.isExceededBy(0)));
+  }
+
+  private <R> CompletableFuture<R> onLane(Supplier<CompletableFuture<R>> task) {
+    CompletableFuture<R> result = new CompletableFuture<>();
+    lane.execute(() -> StoreFutures.run(result, () -> StoreFutures.relay(task.get(), result)));
+    return result;
+  }
+
+  /** Returns this member's own memory limits, which it reports to other members on request. */
+  public PeerResponse ownLimits() {
+    return memory.ownLimits();
+  }
+
+  /** Reports the metrics. */
+  public void collect(MetricSink sink) {
+    memory.collect(sink);
+    MetricSink.Values prefixes =
+        sink.gauge(
+            "cairn_refused_prefix",
+            "1 if a limit has refused a put below the prefix in the last two minutes.");
+    quota.refusals.reportPrefixes(prefixes, "quota");
+    memory.refusedPuts.reportPrefixes(prefixes, "index");
+  }
+}
