@@ -32,7 +32,7 @@ final class Examples {
               "follow --from http://10.0.0.1:2379 --to http://10.0.0.1:12379"),
           new Example(
               "Copy the keys of kine into a backup",
-              "snapshot from-kine kine.db --from http://10.0.0.1:2379"),
+              "snapshot from-kine kine.db --from http://127.0.0.1:2379"),
           new Example("Find the clients with the most requests", "top --sort requests"),
           new Example("Find what fills a backup", "du /registry/ --backup backup.db"),
           new Example("Preview the return of deleted keys", "undo /config/ --deleted 1873002"),

@@ -23,11 +23,11 @@ record Capacity(Members source, Members target) {
   private static final int OPERATIONS_DEFAULT = 128;
 
   /** Requests are measured in these steps. gRPC allows 512 KiB more than --max-request-bytes. */
-  private static final int STEP_BYTES = 128 << 10;
+  static final int STEP_BYTES = 128 << 10;
 
-  private static final int HEADER_BYTES = 100;
-  private static final int SLACK_STEPS = 4;
-  private static final int STEPS_DEFAULT = 16;
+  static final int HEADER_BYTES = 100;
+  static final int SLACK_STEPS = 4;
+  static final int STEPS_DEFAULT = 16;
 
   /** No probe is larger than this multiple of the default limit. */
   private static final int FACTOR_MAX = 16;
@@ -49,15 +49,7 @@ record Capacity(Members source, Members target) {
     for (Census.Serving serving : targets.serving()) {
       Side copy = target.at(serving);
       long own = quota(copy, serving.url(), findings);
-      long size = copy.status().dbSize();
-      if (own > 0 && size >= own) {
-        findings.add(
-            new Finding.Obstacle(
-                "the %s has %d bytes, and a quota of %d; restart it with a larger --quota-backend-bytes"
-                    .formatted(copy.name(), size, own)));
-      } else if (own > 0 && (own < quota || quota < 0)) {
-        findings.add(smaller(copy, "--quota-backend-bytes", quota));
-      }
+      compareQuota(copy.name(), copy.status().dbSize(), own, quota).ifPresent(findings::add);
     }
     try {
       compareRequests(original, findings);
@@ -69,6 +61,19 @@ record Capacity(Members source, Members target) {
                   .formatted(failure.getMessage())));
     }
     return findings;
+  }
+
+  /** A quota is 0 if it is unknown, and less if there is none. */
+  static Optional<Finding> compareQuota(String name, long size, long own, long wanted) {
+    if (own > 0 && size >= own) {
+      return Optional.of(
+          new Finding.Obstacle(
+              "the %s has %d bytes, and a quota of %d; it needs a larger --quota-backend-bytes"
+                  .formatted(name, size, own)));
+    }
+    return own > 0 && (own < wanted || wanted < 0)
+        ? Optional.of(smaller(name, "--quota-backend-bytes", wanted))
+        : Optional.empty();
   }
 
   List<Finding> findAlarms() throws InterruptedException {
@@ -84,19 +89,19 @@ record Capacity(Members source, Members target) {
     int steps = limit(original, STEPS_DEFAULT, Capacity::acceptsSteps);
     for (Side copy : target.serving()) {
       if (!acceptsOperations(copy, operations)) {
-        findings.add(smaller(copy, "--max-txn-ops", operations));
+        findings.add(smaller(copy.name(), "--max-txn-ops", operations));
       }
       if (!acceptsSteps(copy, steps)) {
         findings.add(
-            smaller(copy, "--max-request-bytes", (long) (steps - SLACK_STEPS) * STEP_BYTES));
+            smaller(copy.name(), "--max-request-bytes", (long) (steps - SLACK_STEPS) * STEP_BYTES));
       }
     }
   }
 
-  private static Finding smaller(Side member, String option, long wanted) {
+  static Finding smaller(String name, String option, long wanted) {
     return new Finding.Note(
-        "the %s may refuse requests that the source accepts; restart it with the source's %s, about %d"
-            .formatted(member.name(), option, wanted));
+        "the %s may refuse requests that the source accepts; it needs a larger %s, about %d"
+            .formatted(name, option, wanted));
   }
 
   /** Backups, watches, hashes and alarms all leave out the second store of etcd 3.4 and 3.5. */

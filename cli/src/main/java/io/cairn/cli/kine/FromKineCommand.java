@@ -8,6 +8,7 @@ import io.cairn.cli.command.ConnectionOptions;
 import io.cairn.cli.command.ConsoleLog;
 import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
+import io.cairn.cli.follow.DefaultLimits;
 import io.cairn.cli.snapshot.NewBackup;
 import io.cairn.cli.snapshot.ScratchEngine;
 import io.cairn.cli.snapshot.ScratchFile;
@@ -18,6 +19,7 @@ import io.cairn.environment.SystemTime;
 import io.cairn.operations.BackendSource;
 import io.cairn.operations.ProgressLine;
 import io.cairn.operations.ToolException;
+import io.cairn.restore.Restoration;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageView;
@@ -31,6 +33,9 @@ import picocli.CommandLine.ParseResult;
 public final class FromKineCommand implements Command {
   private static final String FROM = "--from";
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  /** For one list, kine may scan its whole table. */
+  private static final Duration SCAN_TIMEOUT = Duration.ofMinutes(5);
 
   private final BackendSource backends;
 
@@ -57,12 +62,13 @@ public final class FromKineCommand implements Command {
     EventLog log = new ConsoleLog(terminal.err());
     var progress = new ProgressLine(terminal.err()::println, new SystemTime());
     progress.plan(3);
-    try (CairnClient client = from.connect(from.urls(), TIMEOUT, TIMEOUT);
+    try (CairnClient client = from.connect(from.urls(), TIMEOUT, SCAN_TIMEOUT);
         var scratch = new ScratchEngine(arguments, backends, backup.directory(), log);
         FileChannel spool = ScratchFile.open(scratch.directory())) {
       var kine = new KineReader(client.store().kv());
       KineCopy copy = kine.read(spool, progress);
-      try (StorageView view = scratch.verify(scratch.fill(copy), progress)) {
+      Restoration.Content content = scratch.fill(copy);
+      try (StorageView view = scratch.verify(content, progress)) {
         kine.requireRevision(copy.compactRevision());
         backup.write(view, progress);
       }
@@ -71,6 +77,7 @@ public final class FromKineCommand implements Command {
           field("path", backup.file().toString()),
           field("revision", copy.compactRevision()),
           field("keys", copy.keyCount()));
+      DefaultLimits.compare(content.bytes(), copy.largestUpdateBytes()).forEach(log::warn);
     } catch (IOException e) {
       throw new ToolException(FileFailure.describe(e), e);
     } catch (CairnException | StorageException | IllegalStateException e) {

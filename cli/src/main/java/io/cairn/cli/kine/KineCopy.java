@@ -35,6 +35,8 @@ final class KineCopy implements RestoreSource {
   /** In kine, a lease's ID is its TTL. */
   private final Set<Long> ttls = new TreeSet<>();
 
+  private long largestUpdateBytes;
+
   KineCopy(long revision, FileChannel spool) {
     this.revision = revision;
     this.spool = spool;
@@ -45,6 +47,8 @@ final class KineCopy implements RestoreSource {
     if (ttl > 0) {
       ttls.add(ttl);
     }
+    // An API server's update names the key in a comparison, a put and a read.
+    largestUpdateBytes = Math.max(largestUpdateBytes, 3L * kv.key().length() + kv.value().length());
     // kine keeps no versions, and 0 would mean that the key does not exist.
     long created = kv.createRevision() > 0 ? kv.createRevision() : kv.modRevision();
     Bytes record =
@@ -54,6 +58,10 @@ final class KineCopy implements RestoreSource {
     for (ByteBuffer rest = record.asByteBuffer(); rest.hasRemaining(); ) {
       var _ = spool.write(rest);
     }
+  }
+
+  long largestUpdateBytes() {
+    return largestUpdateBytes;
   }
 
   long keyCount() {

@@ -18,17 +18,25 @@ import java.nio.channels.FileChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
+import java.util.stream.Gatherers;
 
 /**
  * Reads all keys of kine. Its keys are SQL strings, so no request may contain a zero byte or
  * invalid UTF-8.
+ *
+ * <p>For each page of a list, kine scans all remaining rows. The keys are therefore listed in a few
+ * large pages, and the values are read one by one.
  */
-record KineReader(KvService kv) {
-  /** A page of the largest values must fit into the heap twice. */
-  private static final int PAGE_KEYS = 32;
+final class KineReader {
+  /** This many of the largest values fit into the heap twice. */
+  private static final int BATCH_KEYS = 32;
+
+  private static final int PAGES = 8;
+  private static final int PAGE_BYTES = 32 << 20;
 
   /** The only range that all versions of kine can list. */
   private static final KeyRange KEYS = KeyRange.prefix(Bytes.utf8("/"));
@@ -53,37 +61,47 @@ record KineReader(KvService kv) {
       "Run the version of kine that the cluster uses: from 0.16.3 on, kine cannot list a PostgreSQL"
           + " table that was created before 0.13";
 
+  private final KvService kv;
+  private boolean listsKeysOnly = true;
+
+  KineReader(KvService kv) {
+    this.kv = kv;
+  }
+
   /** Reads the current revision, and stores its records in {@code spool}. */
   KineCopy read(FileChannel spool, ProgressLine progress) throws ToolException, IOException {
-    RangeResult page = list(KEYS, 0);
+    RangeResult page = listFirstKeys();
     if (page.header().clusterId() != 0) {
       throw new ToolException(
           "--from has a cluster ID, so it is not kine; use 'etcdctl snapshot save'");
     }
     requireNoOtherKeys();
     long revision = page.header().revision();
-    long total = send(KEYS, revision, true).count();
+    long total = count(revision).count();
     var copy = new KineCopy(revision, spool);
     ProgressLine.Step reading = progress.rows("reading", total);
-    Bytes last = Bytes.EMPTY;
+    Bytes last = KEYS.key();
     List<Bytes> unlisted = new ArrayList<>(LANDMARKS);
     while (true) {
-      requireSameAlone(page, revision);
-      for (Bytes record : page.kvs()) {
-        KeyValue next = KeyValueFormat.decode(record);
-        // A page starts at the last key of the previous one. Only some versions return that key
-        // again.
-        if (!next.key().equals(last)) {
-          copy.add(next);
-          unlisted.remove(next.key());
-          last = next.key().compact();
+      var listed = page.kvs().stream().map(KeyValueFormat::decode);
+      for (List<KeyValue> batch : listed.gather(Gatherers.windowFixed(BATCH_KEYS)).toList()) {
+        var reads = batch.stream().map(next -> get(next.key())).toList().iterator();
+        for (KeyValue next : batch) {
+          RangeResult alone = await(reads.next());
+          // A page starts at the last key of the previous one. Only some versions return that key
+          // again.
+          if (copy.keyCount() == 0 || !next.key().equals(last)) {
+            copy.add(withValue(next, alone, last, revision));
+            unlisted.remove(next.key());
+            last = next.key().compact();
+          }
         }
+        reading.at(copy.keyCount());
       }
-      reading.at(copy.keyCount());
       if (!page.more() || copy.keyCount() > total) {
         break;
       }
-      page = list(new KeyRange(last, KEYS.end()), revision);
+      page = list(from(last), nextPageKeys(page.kvs(), total), revision, listsKeysOnly);
     }
     requireRevision(revision);
     if (copy.keyCount() != total) {
@@ -106,7 +124,7 @@ record KineReader(KvService kv) {
   }
 
   void requireRevision(long expected) throws ToolException {
-    long revision = send(KEYS, 0, true).header().revision();
+    long revision = count(0).header().revision();
     if (revision != expected) {
       throw new ToolException(
           "kine has moved from revision %d to %d during the copy. Stop all API servers, and repeat the command. An expiring key also creates a revision; a restart of kine renews all TTLs"
@@ -115,27 +133,50 @@ record KineReader(KvService kv) {
   }
 
   /**
-   * Lists and counts share one SQL condition, which depends on the collation. A read of one key has
-   * another.
+   * Old versions of kine list the values too, so a page is also limited by the previous one's size.
    */
-  private void requireSameAlone(RangeResult page, long revision) throws ToolException {
-    // Old versions of kine read with LIKE, which takes some keys for patterns.
-    List<Bytes> records =
-        page.kvs().stream()
-            .filter(record -> !LIKE_PATTERN.matcher(KeyValueFormat.key(record).toUtf8()).find())
-            .toList();
-    var reads = records.stream().map(record -> get(KeyValueFormat.key(record))).toList().iterator();
-    for (Bytes record : records) {
-      KeyValue listed = KeyValueFormat.decode(record);
-      if (await(reads.next()).kvs().stream()
-          .map(KeyValueFormat::decode)
-          .noneMatch(alone ->
-              alone.modRevision() == listed.modRevision()
-                  && alone.value().equals(listed.value())
-                  && alone.lease() == listed.lease())) {
-        throw disagreement(listed.key(), revision);
-      }
+  static long nextPageKeys(List<Bytes> previous, long total) {
+    double recordBytes = previous.stream().mapToInt(Bytes::length).average().orElse(1);
+    return Math.max(BATCH_KEYS, Math.min(total / PAGES, (long) (PAGE_BYTES / recordBytes)));
+  }
+
+  private RangeResult listFirstKeys() throws ToolException {
+    try {
+      return list(KEYS, BATCH_KEYS, 0, true);
+    } catch (ToolException _) {
+      // The oldest versions refuse to omit the values. Any other failure occurs again.
+      listsKeysOnly = false;
+      return list(KEYS, BATCH_KEYS, 0, false);
     }
+  }
+
+  /**
+   * Lists and counts share one SQL condition, which depends on the collation. A read of one key has
+   * another, so it also checks the list.
+   */
+  private KeyValue withValue(KeyValue listed, RangeResult alone, Bytes previous, long revision)
+      throws ToolException {
+    Optional<KeyValue> found = find(listed, alone);
+    // Old versions of kine read with LIKE, which takes some keys for patterns.
+    if (found.isEmpty() && LIKE_PATTERN.matcher(listed.key().toUtf8()).find()) {
+      found = find(listed, list(from(previous), BATCH_KEYS, revision, false));
+    }
+    if (found.isEmpty()) {
+      throw disagreement(listed.key(), revision);
+    }
+    return found.get();
+  }
+
+  private static Optional<KeyValue> find(KeyValue listed, RangeResult result) {
+    return result.kvs().stream()
+        .map(KeyValueFormat::decode)
+        .filter(
+            each -> each.key().equals(listed.key()) && each.modRevision() == listed.modRevision())
+        .findAny();
+  }
+
+  private static KeyRange from(Bytes key) {
+    return new KeyRange(key, KEYS.end());
   }
 
   private ToolException disagreement(Bytes key, long revision) throws ToolException {
@@ -150,7 +191,7 @@ record KineReader(KvService kv) {
   }
 
   private void requireNoOtherKeys() throws ToolException {
-    List<Bytes> others = new ArrayList<>(list(new KeyRange(Bytes.utf8("\1"), KEYS.key()), 0).kvs());
+    List<Bytes> others = new ArrayList<>(listSome(new KeyRange(Bytes.utf8("\1"), KEYS.key())));
     try {
       others.addAll(listAfterKeys(Character.MAX_CODE_POINT));
     } catch (ToolException _) {
@@ -169,23 +210,34 @@ record KineReader(KvService kv) {
   }
 
   private List<Bytes> listAfterKeys(int endCharacter) throws ToolException {
-    return list(new KeyRange(KEYS.end(), Bytes.utf8(Character.toString(endCharacter))), 0).kvs();
+    return listSome(new KeyRange(KEYS.end(), Bytes.utf8(Character.toString(endCharacter))));
   }
 
-  private RangeResult list(KeyRange keys, long revision) throws ToolException {
-    return send(keys, revision, false);
+  private List<Bytes> listSome(KeyRange keys) throws ToolException {
+    return list(keys, BATCH_KEYS, 0, false).kvs();
   }
 
-  private RangeResult send(KeyRange keys, long revision, boolean countOnly) throws ToolException {
+  private RangeResult list(KeyRange keys, long limit, long revision, boolean keysOnly)
+      throws ToolException {
+    return send(keys, limit, revision, keysOnly, false);
+  }
+
+  private RangeResult count(long revision) throws ToolException {
+    return send(KEYS, BATCH_KEYS, revision, false, true);
+  }
+
+  private RangeResult send(
+      KeyRange keys, long limit, long revision, boolean keysOnly, boolean countOnly)
+      throws ToolException {
     var request =
         new RangeRequest(
             keys,
-            PAGE_KEYS,
+            limit,
             revision,
             RangeRequest.SortOrder.NONE,
             RangeRequest.SortTarget.KEY,
             false,
-            false,
+            keysOnly,
             countOnly,
             0,
             0,

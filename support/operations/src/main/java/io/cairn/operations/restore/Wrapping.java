@@ -30,7 +30,10 @@ enum Wrapping {
   BASE64("A{11}EA{9}O3aDO0", "is encoded in Base64; decode it with 'base64 -d' first"),
   ARCHIVE("CAIRNARC", "is an object of a continuous backup; use 'cairnutl archive'"),
   DUMP("PGDMP|--\\n-- PostgreSQL", "is a dump of PostgreSQL; load it into a database instead"),
-  SQLITE("SQLite format 3", "is an SQLite database; make a backup with 'etcdctl snapshot save'"),
+  SQLITE(
+      "SQLite format 3",
+      "is an SQLite database; make a backup with 'etcdctl snapshot save', or of kine with 'cairnutl"
+          + " snapshot from-kine'"),
   RESPONSE(
       "\\s*(<[?!a-zA-Z]|\\{\\s*\")", "contains HTML, XML or JSON; check how it was downloaded"),
   EMPTY("\\z", "is empty; check the command that saved it");

@@ -65,14 +65,16 @@ final class ApiServerMigrationIT {
   void copyOfKineHasTheSameObjectsAndResourceVersions() throws Exception {
     try (var etcd = ServerProcess.start(ServerProcess.Kind.ETCD, directory.resolve("etcd"));
         var client = new GrpcClient("127.0.0.1", etcd.port());
-        var kine = FaultyProxy.start(etcd.port(), new KineImitation(client, false))) {
+        var kine =
+            FaultyProxy.start(
+                etcd.port(), new KineImitation(client, KineImitation.Version.CURRENT))) {
       machines.add(
           "start_api_server --etcd-servers=http://127.0.0.1:\"%d\"".formatted(etcd.port()));
       machines.add("each_kind create test-old; print_objects >before; stop_api_server");
       for (Block block : ManualPage.read(PAGE).under("From kine")) {
         // The quotes keep the sandbox from translating a port that begins like one in the manual.
         machines.addBlock(
-            block.commands().replace("10.0.0.1:2379", "127.0.0.1:\"" + kine.port() + '"'));
+            block.commands().replace("127.0.0.1:2379", "127.0.0.1:\"" + kine.port() + '"'));
       }
       machines.add(
           """
