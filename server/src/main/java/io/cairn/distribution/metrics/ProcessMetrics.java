@@ -32,7 +32,6 @@ final class ProcessMetrics implements MetricSource {
   // name.
   private static final int USER_TICKS = 11;
   private static final int SYSTEM_TICKS = 12;
-  private static final int START_TICKS = 19;
   private static final int VIRTUAL_BYTES = 20;
 
   private final ResidentMemory resident = new ResidentMemory();
@@ -65,7 +64,7 @@ final class ProcessMetrics implements MetricSource {
     sink.gauge("process_virtual_memory_max_bytes", "The limit on the address space of the process.")
         .add(-1); // Prometheus' library uses -1 for "unlimited".
     sink.gauge("process_start_time_seconds", "When the process started, in Unix time.")
-        .add(bootSeconds() + number(fields, START_TICKS) / TICKS_PER_SECOND);
+        .add(ManagementFactory.getRuntimeMXBean().getStartTime() / 1000.0);
     long open;
     try (Stream<Path> descriptors = Files.list(PROCESS.resolve("fd"))) {
       open = descriptors.count();
@@ -127,14 +126,6 @@ final class ProcessMetrics implements MetricSource {
       collections.add(collector.getCollectionCount(), "gc", collector.getName());
       seconds.add(collector.getCollectionTime() / 1000.0, "gc", collector.getName());
     }
-  }
-
-  private static double bootSeconds() throws IOException {
-    return Files.readAllLines(Path.of("/proc/stat")).stream()
-        .filter(line -> line.startsWith("btime "))
-        .mapToDouble(line -> Double.parseDouble(line.substring("btime ".length())))
-        .findFirst()
-        .orElse(0);
   }
 
   private static double number(String[] fields, int index) {

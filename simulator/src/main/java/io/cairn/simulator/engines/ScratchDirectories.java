@@ -40,6 +40,6 @@ final class ScratchDirectories {
   private static boolean isAmple(Path place) throws IOException {
     return Files.isDirectory(place)
         && Files.isWritable(place)
-        && Files.getFileStore(place).getUsableSpace() >= AMPLE_BYTES;
+        && place.toFile().getUsableSpace() >= AMPLE_BYTES;
   }
 }

@@ -120,7 +120,12 @@ public final class FileDisk implements Disk {
 
   @Override
   public long freeBytes() throws IOException {
-    return Files.getFileStore(root).getUsableSpace();
+    // File reports an error as no space. A FileStore would need the directory's line in
+    // /proc/mounts, which a chroot or a hardened unit lacks.
+    if (!isDirectory(root)) {
+      throw new NoSuchFileException(root.toString());
+    }
+    return root.toAbsolutePath().toFile().getUsableSpace();
   }
 
   private record ChannelFile(FileChannel channel, boolean syncs) implements DiskFile {

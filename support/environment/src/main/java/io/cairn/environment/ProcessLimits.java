@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.environment;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,10 +24,19 @@ public final class ProcessLimits {
    * the system does not report it.
    */
   public static long openFiles() {
+    return openFiles(LIMITS);
+  }
+
+  /** The file comes first, because the JDK's bean is slow to load. */
+  static long openFiles(Path limits) {
     try {
-      return Files.isReadable(LIMITS) ? openFiles(Files.readAllLines(LIMITS)) : Long.MAX_VALUE;
-    } catch (IOException e) {
-      return Long.MAX_VALUE; // A system without /proc, or without access to it.
+      return openFiles(Files.readAllLines(limits));
+    } catch (IOException _) {
+      long limit =
+          ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
+              ? system.getMaxFileDescriptorCount()
+              : -1;
+      return limit < 0 ? Long.MAX_VALUE : limit;
     }
   }
 

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.environment;
 
+import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -43,10 +45,10 @@ public record SystemMemory(long totalBytes, long availableBytes) {
     List<String> machine = lines(root.resolve("proc/meminfo"));
     OptionalLong total = number(machine, "MemTotal:");
     OptionalLong available = number(machine, "MemAvailable:");
-    if (total.isEmpty() || available.isEmpty()) {
-      return UNKNOWN;
-    }
-    SystemMemory memory = new SystemMemory(kibibytes(total), kibibytes(available));
+    SystemMemory memory =
+        total.isEmpty() || available.isEmpty()
+            ? ofJdk()
+            : new SystemMemory(kibibytes(total), kibibytes(available));
     for (String line : lines(root.resolve("proc/self/cgroup"))) {
       // The fields are the hierarchy number, the controllers, and the path.
       String[] fields = line.split(":", 3);
@@ -57,6 +59,13 @@ public record SystemMemory(long totalBytes, long availableBytes) {
       }
     }
     return memory;
+  }
+
+  /** The JDK takes cached files for used memory, so it is only the second choice. */
+  private static SystemMemory ofJdk() {
+    return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
+        ? new SystemMemory(system.getTotalMemorySize(), Math.max(0, system.getFreeMemorySize()))
+        : UNKNOWN;
   }
 
   /**

@@ -23,6 +23,13 @@ final class FileDiskTest {
   }
 
   @Test
+  void missingDirectoryIsNotAFullDisk() throws IOException {
+    assertThat(new FileDisk(root).freeBytes()).isPositive();
+    assertThatThrownBy(new FileDisk(root.resolve("none"))::freeBytes)
+        .isInstanceOf(IOException.class);
+  }
+
+  @Test
   void nothingExistsBelowAFileOrAMissingDirectory() throws IOException {
     Files.createFile(root.resolve("file"));
     FileDisk disk = new FileDisk(root);

@@ -4,9 +4,11 @@ package io.cairn.environment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class ProcessLimitsTest {
   private static final String HEAD =
@@ -30,6 +32,12 @@ final class ProcessLimitsTest {
 
     assertThat(ProcessLimits.openFiles(limits)).isEqualTo(Long.MAX_VALUE);
     assertThat(ProcessLimits.openFiles(List.of(HEAD))).isEqualTo(Long.MAX_VALUE);
+  }
+
+  @Test
+  void jdkKnowsTheLimitWhereTheFileIsMissing(@TempDir Path empty) {
+    assertThat(ProcessLimits.openFiles(empty.resolve("limits")))
+        .isEqualTo(ProcessLimits.openFiles());
   }
 
   @Test

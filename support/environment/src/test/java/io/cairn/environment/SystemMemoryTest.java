@@ -70,9 +70,17 @@ final class SystemMemoryTest {
   }
 
   @Test
-  void nothingIsAvailableWhereTheSystemDoesNotSay() throws IOException {
-    assertThat(SystemMemory.read(root.resolve("other"))).isEqualTo(new SystemMemory(0, 0));
+  void jdkKnowsTheMemoryWhereTheFileIsMissingAndGroupsStillCount() throws IOException {
+    Files.delete(root.resolve("proc/meminfo"));
+    assertThat(SystemMemory.read(root).totalBytes()).isGreaterThan(64 << 20);
 
+    write("proc/self/cgroup", "0::/\n");
+    write("sys/fs/cgroup/memory.max", "1000\n");
+    assertThat(SystemMemory.read(root).totalBytes()).isEqualTo(1000);
+  }
+
+  @Test
+  void nothingIsAvailableWhereTheGroupDoesNotSay() throws IOException {
     write("proc/self/cgroup", "0::/\n");
     write("sys/fs/cgroup/memory.max", "1000\n");
     assertThat(SystemMemory.read(root)).isEqualTo(new SystemMemory(1000, 0));

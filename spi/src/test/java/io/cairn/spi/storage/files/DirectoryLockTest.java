@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.spi.storage.StorageException;
+import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -77,8 +79,17 @@ final class DirectoryLockTest {
   /** Returns whether the operating system reports a lock on the file. */
   private boolean isLocked() throws IOException {
     Object inode = Files.getAttribute(directory.resolve("LOCK"), "unix:ino");
-    return Files.readAllLines(Path.of("/proc/locks")).stream()
-        .anyMatch(lock -> lock.contains(":" + inode + " "));
+    for (File descriptor : Objects.requireNonNull(new File("/proc/self/fdinfo").listFiles())) {
+      try {
+        if (Files.readAllLines(descriptor.toPath()).stream()
+            .anyMatch(line -> line.startsWith("lock:") && line.contains(":" + inode + " "))) {
+          return true;
+        }
+      } catch (IOException _) {
+        // The descriptor was closed after the listing, so it holds no lock.
+      }
+    }
+    return false;
   }
 
   @Test

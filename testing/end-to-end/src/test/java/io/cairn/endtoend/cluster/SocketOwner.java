@@ -17,7 +17,7 @@ import java.util.OptionalLong;
 final class SocketOwner {
   private static final String CLOSED = "0";
   private static final List<Path> TABLES =
-      List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"));
+      List.of(Path.of("/proc/self/net/tcp"), Path.of("/proc/self/net/tcp6"));
 
   // The latest copy of the tables, and when its reading began. Guarded by this.
   private List<String> sockets = List.of();

@@ -93,7 +93,7 @@ final class SocketBuffersIT {
 
   private long total(ToLongFunction<Buffers> part) {
     long sum = 0;
-    try (var tables = Files.newDirectoryStream(Path.of("/proc/net"), "tcp{,6}")) {
+    try (var tables = Files.newDirectoryStream(Path.of("/proc/self/net"), "tcp{,6}")) {
       for (Path table : tables) {
         for (String line : Files.readAllLines(table)) {
           String[] columns = line.strip().split(" +", -1);

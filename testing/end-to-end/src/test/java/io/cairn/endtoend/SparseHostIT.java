@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.environment.FreePorts;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A member serves under systemd's {@code ProcSubset=pid}, and in a chroot that has no /proc. */
+@Concurrent
+final class SparseHostIT {
+  @TempDir Path scratch;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-t proc -o subset=pid", "-t tmpfs"})
+  void memberServesWithoutTheSystemFilesOfProc(String mount) throws Exception {
+    Namespaces.assumePermitted();
+    int port = FreePorts.next();
+    var member = ServerProcess.command(ServerProcess.Kind.CAIRN, "m1", scratch.resolve("d"), port);
+    String tool = ServerProcess.launcher().resolveSibling("cairnutl").toString();
+
+    try (var server = ServerProcess.prepare(under(mount, member), port, scratch.resolve("log"))) {
+      server.restart();
+      new Etcdctl(server.endpoint()).ok("put", "key", "value");
+      server.kill();
+      server.restart();
+
+      assertThat(new Etcdctl(server.endpoint()).ok("get", "key")).contains("value");
+      try (var metrics = URI.create(server.endpoint() + "/metrics").toURL().openStream()) {
+        assertThat(metrics.readAllBytes()).asString().contains("etcd_server_has_leader 1");
+      }
+    }
+    assertThat(ServerProcess.run(null, Map.of(), under(mount, List.of(tool, "version"))).exitCode())
+        .isZero();
+  }
+
+  private static List<String> under(String mount, List<String> command) {
+    String script = "mount " + mount + " none /proc && exec \"$0\" \"$@\"";
+    return Stream.concat(
+            Stream.of("/usr/bin/unshare", "--mount", "/bin/sh", "-c", script), command.stream())
+        .toList();
+  }
+}
