@@ -15,6 +15,7 @@ import io.cairn.distribution.process.JournalOutput;
 import io.cairn.distribution.process.JsseSettings;
 import io.cairn.distribution.process.LibraryLog;
 import io.cairn.distribution.process.LogOptions;
+import io.cairn.distribution.process.ProcessName;
 import io.cairn.distribution.process.StartupCacheCheck;
 import io.cairn.distribution.process.StopSignal;
 import io.cairn.distribution.process.SystemdNotifier;
@@ -134,6 +135,7 @@ public final class Main {
     }
     logNotices(configuration, log);
     StartupCacheCheck.warnIfUnused(log);
+    ProcessName.set(log);
     HeapTrimmer.start();
     log.info(
         "Running: ",

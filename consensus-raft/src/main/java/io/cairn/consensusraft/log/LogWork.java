@@ -38,6 +38,8 @@ public final class LogWork {
    */
   private static final long SYNC_BYTES = 8 << 20;
 
+  private static final long SLOW_SYNC_NANOS = 1_000_000_000;
+
   private final Wal wal;
   private final EventLog events;
   private final ProcessExit exit;
@@ -172,6 +174,13 @@ public final class LogWork {
   private long synced(long token, long begunNanos) {
     long nanos = time.nanos() - begunNanos;
     metrics.logSyncs.record(nanos);
+    if (nanos > SLOW_SYNC_NANOS) {
+      // Runbooks for etcd search for this message.
+      events.warn(
+          "slow fdatasync",
+          field("took", nanos / 1_000_000 / 1000.0 + "s"),
+          field("expected-duration", "1s"));
+    }
     if (observer != null) {
       observer.synced(token);
     }

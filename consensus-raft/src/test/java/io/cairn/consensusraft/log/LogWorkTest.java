@@ -14,14 +14,18 @@ import io.cairn.consensusraft.fakes.SilentLog;
 import io.cairn.consensusraft.wal.Wal;
 import io.cairn.consensusraft.wal.WalIdentity;
 import io.cairn.consensusraft.wal.WalOptions;
+import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.store.Bytes;
 import io.cairn.virtualtime.VirtualDisk;
 import io.cairn.virtualtime.VirtualTime;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class LogWorkTest {
   private static Persist persist(long token, int bytes) {
@@ -40,13 +44,55 @@ final class LogWorkTest {
   }
 
   private static LogWork workOn(Wal wal) {
+    return workOn(wal, new SilentLog(), new VirtualTime(1));
+  }
+
+  private static LogWork workOn(Wal wal, SilentLog events, TimeSource time) {
     return new LogWork(
         wal,
-        new SilentLog(),
+        events,
         (what, cause) -> new AssertionError(what, cause),
         null,
-        new VirtualTime(1),
+        time,
         new RaftMetrics());
+  }
+
+  /** A clock that advances at each reading. */
+  private static final class SteppingTime implements TimeSource {
+    private final long stepMillis;
+    private long millis;
+
+    SteppingTime(long stepMillis) {
+      this.stepMillis = stepMillis;
+    }
+
+    @Override
+    public long nanos() {
+      millis += stepMillis;
+      return millis * 1_000_000;
+    }
+
+    @Override
+    public long wallMillis() {
+      return millis;
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1000, 0", "1001, 2"})
+  void syncAboveOneSecondIsLoggedWhetherOrNotItOverlaps(long millis, int warnings)
+      throws IOException {
+    try (Wal wal = open()) {
+      SilentLog events = new SilentLog();
+      LogWork log = workOn(wal, events, new SteppingTime(millis));
+
+      log.enqueue(persist(1, 10));
+      var _ = log.persist();
+      log.enqueue(persist(2, 10));
+      var _ = log.beginSync(0, 1).get();
+
+      assertThat(events.messages()).isEqualTo(Collections.nCopies(warnings, "WARN slow fdatasync"));
+    }
   }
 
   @Test

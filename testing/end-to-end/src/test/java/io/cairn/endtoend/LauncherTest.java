@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -340,6 +342,28 @@ final class LauncherTest {
     var ended = ServerProcess.run(scratch, Map.of(), List.of("/bin/sh", copy.toString()));
 
     assertThat(ended.lines().getFirst()).contains("-XX:MaxRAM=" + eightHeaps + "m ");
+  }
+
+  @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs Linux's /proc")
+  void processHasTheNameOfTheServer() throws Exception {
+    try (ServerProcess server = ServerProcess.start(ServerProcess.Kind.CAIRN, scratch)) {
+      assertThat(Path.of("/proc/" + server.pid() + "/comm")).hasContent("cairn");
+    }
+  }
+
+  @Test
+  void javaSizesTheHeapWhereNoFileShowsTheMemory() throws Exception {
+    Path copy =
+        Files.writeString(
+            scratch.resolve("cairn"),
+            Files.readString(LAUNCHER)
+                .replace("/proc/", "missing/")
+                .replace("\"$java\"", "/bin/echo"));
+
+    var ended = ServerProcess.run(scratch, Map.of(), List.of("/bin/sh", copy.toString()));
+
+    assertThat(ended.lines().getFirst()).contains("MaxRAMPercentage=").doesNotContain("MaxRAM=");
   }
 
   /** JNI has an encoding of its own for characters above U+FFFF. */
