@@ -151,3 +151,43 @@ jobs:
           java-version: 25
       - run: mvn -B verify
       - run: testing/arm64
+
+  compose:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 40
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: docker compose up --detach --wait --wait-timeout 300
+      - name: Write at one member, and read at the others
+        run: |
+          curl -fsS -X PUT localhost:2379/kv/greeting -d hello
+          test "$(curl -fsS localhost:22379/kv/greeting)" = hello
+          test "$(curl -fsS localhost:32379/kv/greeting)" = hello
+      - if: failure()
+        run: docker compose logs
+
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - name: Try the server, as the README does
+        timeout-minutes: 30
+        run: |
+          ./try-cairn &
+          server=$!
+          until curl -fs -X PUT localhost:12379/kv/greeting -d hello; do
+            kill -0 "$server"
+            sleep 2
+          done
+          test "$(curl -fsS localhost:12379/kv/greeting)" = hello
+          kill "$server"
+      - run: mvn -B verify
