@@ -4,6 +4,7 @@ package io.cairn.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cairn.certificates.KeyPairs;
 import io.cairn.certificates.PemFile;
 import io.cairn.conformancetests.tls.EnginePair;
 import io.cairn.spi.tls.TlsProvider.Role;
@@ -16,6 +17,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1Integer;
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.DERSequence;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -149,6 +155,23 @@ final class PemFileTest {
           .isInstanceOf(IOException.class)
           .hasMessageContaining("does not match the certificate in");
     }
+  }
+
+  /** The positions are those of PKCS #1. No signature uses the third, the private exponent. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 4, 5, 6, 7, 8})
+  void rsaKeyWithADamagedNumberIsRefused(int position) throws Exception {
+    PemFile certificate = PemFile.read(resource("rsa-pkcs1.crt"));
+    PrivateKeyInfo key = PemFile.read(resource("rsa-pkcs1.key")).privateKey();
+    ASN1Encodable[] numbers = ASN1Sequence.getInstance(key.parsePrivateKey()).toArray();
+    numbers[position] =
+        new ASN1Integer(ASN1Integer.getInstance(numbers[position]).getValue().flipBit(5));
+    var damaged = new PrivateKeyInfo(key.getPrivateKeyAlgorithm(), new DERSequence(numbers));
+
+    assertThatThrownBy(() ->
+            KeyPairs.keyOf(
+                certificate.certificates().getFirst(), certificate.path(), damaged, Path.of("key")))
+        .hasMessageContaining("does not match the certificate in");
   }
 
   @Test

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
@@ -20,6 +21,8 @@ import java.util.Map;
  * for an unused segment.
  */
 final class WalRecovery implements AutoCloseable {
+  private static final int PAGE_BYTES = 4096;
+
   private final WalOptions options;
   private final FoundSegments found;
   private final Replay replay;
@@ -29,6 +32,9 @@ final class WalRecovery implements AutoCloseable {
    * first use.
    */
   private ByteBuffer content = ByteBuffer.allocate(0);
+
+  /** From this offset on, the loaded segment holds only zeros. */
+  private int zerosFrom;
 
   private final List<Segment> usedSegments = new ArrayList<>();
   private final List<Segment> unusedSegments = new ArrayList<>();
@@ -163,7 +169,7 @@ final class WalRecovery implements AutoCloseable {
               + " in segment "
               + claimedDurable.sequence());
     }
-    int dirtyEnd = options.segmentBytes();
+    int dirtyEnd = zerosFrom;
     while (dirtyEnd > at && content.getLong(dirtyEnd - 8) == 0) {
       dirtyEnd -= 8;
     }
@@ -188,7 +194,7 @@ final class WalRecovery implements AutoCloseable {
     BatchReader reader = new BatchReader(segment.salt(), content, 0);
     Position claim = Position.NOWHERE;
     lastSign = 0;
-    for (int at = from; at + WalFormat.BATCH_HEADER_BYTES <= content.limit(); at += 8) {
+    for (int at = from; at < zerosFrom; at += 8) {
       if (reader.isHeader(at)) {
         lastSign = Math.max(lastSign, Math.min(content.limit(), Math.max(at + 8, reader.end(at))));
         if (reader.durable(at).compareTo(claim) > 0) {
@@ -226,6 +232,14 @@ final class WalRecovery implements AutoCloseable {
     }
     segment.read(0, content.clear());
     content.flip();
+    // Most of a new log is zeros, and a scan for batches would examine each word of them.
+    byte[] zeros = new byte[PAGE_BYTES];
+    zerosFrom = content.limit();
+    while (zerosFrom > 0
+        && Arrays.equals(
+            content.array(), zerosFrom - PAGE_BYTES, zerosFrom, zeros, 0, PAGE_BYTES)) {
+      zerosFrom -= PAGE_BYTES;
+    }
   }
 
   private void overwrite(Segment segment, int from, int to) throws IOException {

@@ -2,6 +2,7 @@
 package io.cairn.packaging;
 
 import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
@@ -29,7 +31,7 @@ import java.util.zip.ZipOutputStream;
  * <p>Jars are copied unchanged, except for the few that carry native libraries for many platforms.
  * The native library for this platform is moved to {@code lib/native}, and those for other
  * platforms are dropped. For an xz archive, Cairn's own jars are not compressed, because xz then
- * packs them into half the size.
+ * packs them into half the size. A few jars lose a {@link CacheObstacle}.
  */
 final class ClassPath {
   /**
@@ -61,8 +63,15 @@ final class ClassPath {
     List<Library> libraries = recipe.libraries();
     requireDistinctNames(libraries);
     Path natives = Files.createDirectories(lib.resolve("native"));
+    // Oracle's JDK takes ciphers only from signed jars, and encrypted keys need BouncyCastle's.
+    boolean needsSignatures = RuntimeImage.of(recipe).vendor().startsWith("Oracle");
     for (Library library : libraries) {
-      if (recipe.architecture().isPresent()
+      Optional<CacheObstacle> obstacle =
+          CacheObstacle.in(library)
+              .filter(found -> found != CacheObstacle.SIGNATURE || !needsSignatures);
+      if (recipe.architecture().isPresent() && obstacle.isPresent()) {
+        remove(obstacle.get(), library.jar(), lib.resolve(library.fileName()));
+      } else if (recipe.architecture().isPresent()
           && TRIMMED.contains(library.key())
           && hasNativeCode(library.jar())) {
         trim(library.jar(), lib.resolve(library.fileName()), recipe.architecture().get(), natives);
@@ -169,6 +178,21 @@ final class ClassPath {
             Files.copy(in, natives.resolve(name.substring(name.lastIndexOf('/') + 1)));
           } else if (!NATIVE.matcher(name).matches()) {
             copyEntry(entry, in, out);
+          }
+        }
+      }
+    }
+  }
+
+  private static void remove(CacheObstacle obstacle, Path jar, Path target) throws IOException {
+    try (ZipFile zip = new ZipFile(jar.toFile());
+        ZipOutputStream out =
+            new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(target)))) {
+      for (ZipEntry entry : zip.stream().toList()) {
+        try (InputStream in = zip.getInputStream(entry)) {
+          Optional<byte[]> kept = obstacle.removeFrom(entry.getName(), in.readAllBytes());
+          if (kept.isPresent()) {
+            copyEntry(entry, new ByteArrayInputStream(kept.get()), out);
           }
         }
       }

@@ -109,8 +109,11 @@ final class Sbom {
       pedigree.setNotes(
           library.group().equals(Dependencies.CAIRN)
               ? "The jar has the same entries, without compression."
-              : "The native libraries were removed from the jar. The library for this platform is"
-                  + " in lib/native.");
+              : CacheObstacle.in(library)
+                  .map(CacheObstacle::note)
+                  .orElse(
+                      "The native libraries were removed from the jar. The library for this"
+                          + " platform is in lib/native."));
       shipped.setPedigree(pedigree);
     }
     shipped.setBomRef(purl(library));

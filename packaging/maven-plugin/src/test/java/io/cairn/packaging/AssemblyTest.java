@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -68,6 +69,39 @@ final class AssemblyTest {
       assertThat(index.getManifest().getMainAttributes().getValue("Class-Path"))
           .isEqualTo("store-1.jar codec-1.jar");
     }
+  }
+
+  @Test
+  void bouncyCastleLosesItsSignatureUnlessTheRuntimeDemandsIt() throws Exception {
+    Library signed =
+        add("org.bouncycastle", "bcprov-jdk18on", "META-INF/BC.SF", "META-INF/BC.DSA", "Der.class");
+
+    assemble(Format.NONE);
+
+    try (ZipFile jar = new ZipFile(home("lib/bcprov-jdk18on-1.jar").toFile())) {
+      assertThat(jar.stream().map(ZipEntry::getName)).containsExactly("Der.class");
+    }
+    assertThat(home("share/sbom.cdx.json"))
+        .content()
+        .contains(FileTrees.sha256(signed.jar()), CacheObstacle.SIGNATURE.note());
+
+    Files.writeString(
+        scratch.resolve("release"),
+        "IMPLEMENTOR=\"Oracle Corporation\"",
+        StandardOpenOption.APPEND);
+    assemble(Format.NONE);
+
+    assertThat(home("lib/bcprov-jdk18on-1.jar")).hasSameBinaryContentAs(signed.jar());
+  }
+
+  @Test
+  void manifestLosesOnlyItsDigests() throws IOException {
+    String main = "Manifest-Version: 1.0\r\nMulti-Release: true\r\n\r\n";
+    byte[] signed = (main + "Name: Der.class\r\nSHA-256-Digest: AA==\r\n\r\n").getBytes(UTF_8);
+
+    assertThat(CacheObstacle.SIGNATURE.removeFrom(JarFile.MANIFEST_NAME, signed).orElseThrow())
+        .asString(UTF_8)
+        .isEqualTo(main);
   }
 
   @Test

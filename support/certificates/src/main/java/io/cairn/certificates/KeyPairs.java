@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.certificates;
 
+import static java.math.BigInteger.ONE;
+
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.Key;
@@ -11,6 +14,8 @@ import java.security.PublicKey;
 import java.security.Signature;
 import java.security.SignatureException;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.RSAPrivateCrtKey;
+import java.security.interfaces.RSAPublicKey;
 import java.security.spec.KeySpec;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.RSAPrivateKeySpec;
@@ -36,7 +41,9 @@ public final class KeyPairs {
     try {
       PrivateKey key =
           KeyFactory.getInstance(wanted.getAlgorithm()).generatePrivate(specOf(parsed, wanted));
-      requirePair(key, wanted);
+      if (!isPair(key, wanted)) {
+        throw new SignatureException("the certificate has another public key");
+      }
       return key;
     } catch (GeneralSecurityException | RuntimeException e) {
       throw new IOException(
@@ -70,16 +77,29 @@ public final class KeyPairs {
     return new PKCS8EncodedKeySpec(new PrivateKeyInfo(type, key).getEncoded());
   }
 
-  private static void requirePair(PrivateKey key, PublicKey wanted)
-      throws GeneralSecurityException {
+  /** Checks each number that a signature uses. A trial signature with RSA is slow in a new JVM. */
+  private static boolean isRsaPair(RSAPrivateCrtKey own, RSAPublicKey other) {
+    BigInteger p = own.getPrimeP();
+    BigInteger q = own.getPrimeQ();
+    BigInteger e = other.getPublicExponent();
+    return own.getModulus().equals(other.getModulus())
+        && own.getPublicExponent().equals(e)
+        && p.multiply(q).equals(own.getModulus())
+        && e.multiply(own.getPrimeExponentP()).mod(p.subtract(ONE)).equals(ONE)
+        && e.multiply(own.getPrimeExponentQ()).mod(q.subtract(ONE)).equals(ONE)
+        && q.multiply(own.getCrtCoefficient()).mod(p).equals(ONE);
+  }
+
+  private static boolean isPair(PrivateKey key, PublicKey wanted) throws GeneralSecurityException {
+    if (key instanceof RSAPrivateCrtKey own && wanted instanceof RSAPublicKey other) {
+      return isRsaPair(own, other);
+    }
     Signature signature = Signature.getInstance(signatureOf(wanted));
     signature.initSign(key);
     signature.update((byte) 0);
     byte[] signed = signature.sign();
     signature.initVerify(wanted);
     signature.update((byte) 0);
-    if (!signature.verify(signed)) {
-      throw new SignatureException("the certificate has another public key");
-    }
+    return signature.verify(signed);
   }
 }

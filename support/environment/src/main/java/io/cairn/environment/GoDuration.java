@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.environment;
 
-import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
@@ -27,7 +27,7 @@ public final class GoDuration {
     if (parts.equals("0")) {
       return 0;
     }
-    BigDecimal nanos = BigDecimal.ZERO;
+    BigInteger nanos = BigInteger.ZERO;
     Matcher part = PART.matcher(parts);
     for (int at = 0; at < parts.length(); at = part.end()) {
       // A capital M could mean minutes or months.
@@ -35,9 +35,9 @@ public final class GoDuration {
         throw invalid(text);
       }
       Duration unit = unit(part.group(2), text).getDuration();
-      nanos = nanos.add(new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(unit.toNanos())));
+      nanos = nanos.add(Units.multiply(part.group(1), BigInteger.valueOf(unit.toNanos()))[0]);
     }
-    if (parts.isEmpty() || nanos.compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) > 0) {
+    if (parts.isEmpty() || nanos.bitLength() >= Long.SIZE) {
       throw invalid(text);
     }
     return text.strip().startsWith("-") ? -nanos.longValue() : nanos.longValue();

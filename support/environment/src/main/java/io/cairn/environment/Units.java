@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.environment;
 
-import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -42,14 +42,24 @@ public final class Units {
     }
     int power =
         size.group(3) == null ? 0 : 1 + "kmgt".indexOf(size.group(3).toLowerCase(Locale.ROOT));
-    BigDecimal bytes =
-        new BigDecimal(size.group(1))
-            .scaleByPowerOfTen(size.group(2) == null ? 0 : Integer.parseInt(size.group(2)))
-            .multiply(BigDecimal.valueOf(1L << (10 * power)));
-    boolean lacksUnit = power == 0 && bytes.stripTrailingZeros().scale() > 0;
-    return lacksUnit || bytes.toBigInteger().bitLength() >= Long.SIZE
+    int exponent = size.group(2) == null ? 0 : Integer.parseInt(size.group(2));
+    BigInteger[] bytes =
+        multiply(size.group(1), BigInteger.TEN.pow(exponent).shiftLeft(10 * power));
+    boolean lacksUnit = power == 0 && bytes[1].signum() != 0;
+    return lacksUnit || bytes[0].bitLength() >= Long.SIZE
         ? Optional.empty()
-        : Optional.of(bytes.longValue());
+        : Optional.of(bytes[0].longValue());
+  }
+
+  /**
+   * Returns the whole part of a product, and a remainder. Each start parses options, and
+   * initializing BigDecimal would take 20 ms of it.
+   */
+  static BigInteger[] multiply(String decimal, BigInteger factor) {
+    int point = decimal.indexOf('.');
+    return new BigInteger(decimal.replace(".", ""))
+        .multiply(factor)
+        .divideAndRemainder(BigInteger.TEN.pow(point < 0 ? 0 : decimal.length() - point - 1));
   }
 
   /**

@@ -14,18 +14,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The JVM links all classes of the start-up cache before it calls the server, and loads every class
- * that their verification needs. If such a class is in a signed jar, each start spends a quarter of
- * a second on the signature. A cached class must therefore not catch an exception of BouncyCastle,
- * or pass a BouncyCastle type as a supertype. {@code -Xlog:aot+verification=trace} names the
- * culprit.
+ * The JVM loads all classes of the start-up cache before it calls the server. {@code
+ * -Xlog:aot=warning} in the training run says why a class was left out.
  */
 @Concurrent
 final class AotCacheIT {
   private static final long SECONDS_MAX = 60;
 
   @Test
-  void cacheIsUsedAndNoSignedJarIsOpened(@TempDir Path folder) throws Exception {
+  void cacheIsUsedAndHoldsTheClassesOfAStart(@TempDir Path folder) throws Exception {
     Path log = folder.resolve("classes.log");
     ProcessBuilder help = new ProcessBuilder(ServerProcess.launcher().toString(), "--help");
     help.environment().put("CAIRN_JAVA_OPTIONS", "-Xlog:class+load:file=" + log);
@@ -36,6 +33,7 @@ final class AotCacheIT {
     assertThat(process.exitValue()).isZero();
     assertThat(loaded(log, "shared objects file"))
         .hasSizeGreaterThan(1000)
+        .contains("org.bouncycastle.asn1.pkcs.PrivateKeyInfo", "dagger.internal.DoubleCheck")
         .as("the client of the training run stays out of the cache")
         .doesNotContain("io.grpc.internal.ManagedChannelImpl");
     assertThat(loaded(log, "file:")).noneMatch(name -> name.startsWith("org.bouncycastle."));
