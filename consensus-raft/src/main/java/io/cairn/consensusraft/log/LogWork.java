@@ -178,7 +178,7 @@ public final class LogWork {
       // Runbooks for etcd search for this message.
       events.warn(
           "slow fdatasync",
-          field("took", nanos / 1_000_000 / 1000.0 + "s"),
+          field("took", Math.round(nanos / 1e6) / 1e3 + "s"),
           field("expected-duration", "1s"));
     }
     if (observer != null) {
