@@ -361,7 +361,9 @@ final class LauncherTest {
                 .replace("/proc/", "missing/")
                 .replace("\"$java\"", "/bin/echo"));
 
-    var ended = ServerProcess.run(scratch, Map.of(), List.of("/bin/sh", copy.toString()));
+    var ended =
+        ServerProcess.run(
+            scratch, Map.of("CAIRN_JAVA_OPTIONS", ""), List.of("/bin/sh", copy.toString()));
 
     assertThat(ended.lines().getFirst()).contains("MaxRAMPercentage=").doesNotContain("MaxRAM=");
   }
