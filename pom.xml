@@ -129,13 +129,13 @@
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
-    <bouncycastle.version>1.86</bouncycastle.version>
-    <checker-qual.version>4.3.1</checker-qual.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <checker-qual.version>4.4.0</checker-qual.version>
     <dagger.version>2.60.1</dagger.version>
     <error-prone.version>2.50.0</error-prone.version>
     <google-java-format.version>2.0.0</google-java-format.version>
-    <grpc.version>1.83.1</grpc.version>
-    <gson.version>2.14.0</gson.version>
+    <grpc.version>1.85.1</grpc.version>
+    <gson.version>2.15.0</gson.version>
     <guava.version>33.8.0-jre</guava.version>
     <jacoco.version>0.8.15</jacoco.version>
     <jakarta-inject.version>2.0.1</jakarta-inject.version>
@@ -144,19 +144,19 @@
     <jose4j.version>0.9.7</jose4j.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
-    <junit5.version>5.14.4</junit5.version>
-    <junit5-platform.version>1.14.4</junit5-platform.version>
+    <junit5.version>5.14.5</junit5.version>
+    <junit5-platform.version>1.14.5</junit5-platform.version>
     <lmdbjava.version>0.9.3</lmdbjava.version>
     <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
-    <opentelemetry.version>1.65.0</opentelemetry.version>
-    <pcollections.version>4.0.2</pcollections.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.15</postgresql.version>
     <protobuf.version>4.36.2</protobuf.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <snakeyaml.version>2.10</snakeyaml.version>
+    <snakeyaml.version>3.2</snakeyaml.version>
     <sqlite.version>3.54.1.0</sqlite.version>
 
     <!-- Plugins, alphabetical. -->

@@ -25,7 +25,7 @@
   <properties>
     <java.module.name>io.cairn.packaging</java.module.name>
     <cyclonedx.version>13.4.0</cyclonedx.version>
-    <jackson.version>2.22.3</jackson.version>
+    <jackson.version>2.22.4</jackson.version>
     <maven-api.version>3.8.7</maven-api.version>
     <maven-resolver.version>1.6.3</maven-resolver.version>
     <plugin-tools.version>3.16.0</plugin-tools.version>

@@ -48,6 +48,7 @@ public final class OpenTelemetryTracer implements RequestTracer, AutoCloseable {
   private static final TextMapGetter<Function<String, @Nullable String>> HEADERS =
       new TextMapGetter<>() {
         @Override
+        @SuppressWarnings("deprecation") // An application may bring an API that requires it.
         public Iterable<String> keys(Function<String, @Nullable String> headers) {
           return List.of("traceparent", "tracestate", "baggage");
         }
