@@ -19,6 +19,9 @@ import org.lmdbjava.Txn;
 final class LmdbPacker {
   private static final int STEP_BYTES = 1 << 20;
 
+  /** A step may write at most this many times the bytes that it frees. */
+  private static final int COST_MAX = 64;
+
   /** A longer value is left in place, so that a step's memory is bounded. */
   private static final int VALUE_BYTES_MAX = 2 << 20;
 
@@ -51,7 +54,7 @@ final class LmdbPacker {
       }
       long before = usedPages(txn);
       new DenseRewrite(engine, txn, table, rows).run(next == null);
-      if (usedPages(txn) < before) {
+      if ((before - usedPages(txn)) * engine.environment().pageBytes() * COST_MAX > bytes) {
         txn.commit();
       }
       return next;

@@ -18,6 +18,9 @@ import java.util.List;
 final class SqlitePacker {
   private static final int STEP_BYTES = 1 << 20;
 
+  /** A step may write at most this many times the bytes that it frees. */
+  private static final int COST_MAX = 64;
+
   /** A longer value is left in place, so that a step's memory is bounded. */
   private static final int VALUE_BYTES_MAX = 2 << 20;
 
@@ -68,6 +71,6 @@ final class SqlitePacker {
     long before = SqliteFile.usedBytes(session);
     writer.apply(deletions);
     writer.apply(puts);
-    return SqliteFile.usedBytes(session) < before;
+    return (before - SqliteFile.usedBytes(session)) * COST_MAX > bytes;
   }
 }

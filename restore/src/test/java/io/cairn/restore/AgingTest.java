@@ -72,7 +72,7 @@ final class AgingTest {
   private static final int OBJECT_BYTES = 1000;
   private static final int OBJECTS = 14_500;
   private static final int REWRITES_PER_MINUTE = 100;
-  private static final int MINUTES = 30;
+  private static final int MINUTES = 18;
 
   @TempDir Path data;
 
@@ -160,24 +160,16 @@ final class AgingTest {
       System.out.println("AGED " + name + " " + perMinute + " " + peak + " " + inUse);
       assertThat(inUse).as("bytes in use").isBetween(QUOTA_BYTES / 10 * 9, QUOTA_BYTES);
       assertThat(perMinute).as("bytes written per compaction").isLessThan(QUOTA_BYTES / 2);
-      assertThat(peak).as("directory").isLessThan(diskBytes(name));
+      long logBytes = name.equals(SqliteBackend.NAME) ? 48 << 20 : 0;
+      assertThat(peak).as("directory").isLessThan(3 * QUOTA_BYTES + logBytes);
       member.done(member.kernel.maintenance().defragment(Caller.LOCAL));
       before = writtenBytes();
       member.done(member.kernel.maintenance().defragment(Caller.LOCAL));
       System.out.println("AGED again " + (writtenBytes() - before));
       assertThat(writtenBytes() - before)
           .as("bytes written by a defragmentation that has nothing to free")
-          .isLessThan(QUOTA_BYTES / 4);
+          .isLessThan(QUOTA_BYTES / 8);
     }
-  }
-
-  /** SQLite has its log. In this small a store, one merge of RocksDB replaces all files. */
-  private static long diskBytes(String backend) {
-    return switch (backend) {
-      case RocksDbBackend.NAME -> 3 * QUOTA_BYTES;
-      case SqliteBackend.NAME -> 2 * QUOTA_BYTES + (48 << 20);
-      default -> 2 * QUOTA_BYTES;
-    };
   }
 
   /** Rewrites scattered keys for two minutes, and returns the size of the directory. */

@@ -102,6 +102,29 @@ final class ThinnedEngineTest {
     }
   }
 
+  /** The kept shares are just above those at which the libraries merge pages. */
+  @Test
+  void gapsStayWithinTheDocumentedBounds() throws IOException {
+    assertThat(factorAfterThinning(new LmdbBackend(), 26)).isBetween(3.5, 4.5);
+    assertThat(factorAfterThinning(new SqliteBackend(), 35)).isBetween(2.5, 3.5);
+  }
+
+  /** Returns the bytes in use per byte of the remaining rows. */
+  private double factorAfterThinning(StorageBackend backend, int keptPercent) throws IOException {
+    List<Mutation.Put> rows = IntStream.range(0, 50_000).mapToObj(i -> row(i, 110)).toList();
+    List<Mutation> deletions =
+        IntStream.range(0, rows.size())
+            .filter(i -> i * keptPercent / 100 == (i + 1) * keptPercent / 100)
+            .<Mutation>mapToObj(i -> new Mutation.Delete(TABLE, rows.get(i).key()))
+            .toList();
+    try (StorageEngine engine = open(backend)) {
+      engine.commit(List.copyOf(rows));
+      engine.commit(deletions);
+      long rowBytes = rows.getFirst().key().length() + rows.getFirst().value().length();
+      return (double) engine.size().inUseBytes() / (rowBytes * (rows.size() - deletions.size()));
+    }
+  }
+
   /** Deletes some of the short rows, and expects the rest to be about as dense as before. */
   private void assertPacked(StorageBackend backend, List<Mutation.Put> rows) throws IOException {
     List<Mutation> deletions = new ArrayList<>();

@@ -117,6 +117,7 @@ final class PostgresFailuresTest implements SharedSurroundings {
   @ValueSource(ints = {0, 1})
   void writesOfAnyMemberLetTheUploadOfASnapshotOutrunThem(int writer) {
     startWithFirstAsLeader();
+    time.passMillis(10_000); // The virtual network delivers nothing while the clock is negative.
     Bytes command = Bytes.of(new byte[COMMAND_BYTES]);
     long begun = first().applied;
 
