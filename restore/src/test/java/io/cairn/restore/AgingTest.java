@@ -157,7 +157,6 @@ final class AgingTest {
 
       long perMinute = (writtenBytes() - before) / MINUTES;
       long inUse = member.done(member.kernel.maintenance().status(Caller.LOCAL)).dbSizeInUse();
-      System.out.println("AGED " + name + " " + perMinute + " " + peak + " " + inUse);
       assertThat(inUse).as("bytes in use").isBetween(QUOTA_BYTES / 10 * 9, QUOTA_BYTES);
       assertThat(perMinute).as("bytes written per compaction").isLessThan(QUOTA_BYTES / 2);
       long logBytes = name.equals(SqliteBackend.NAME) ? 48 << 20 : 0;
@@ -165,7 +164,6 @@ final class AgingTest {
       member.done(member.kernel.maintenance().defragment(Caller.LOCAL));
       before = writtenBytes();
       member.done(member.kernel.maintenance().defragment(Caller.LOCAL));
-      System.out.println("AGED again " + (writtenBytes() - before));
       assertThat(writtenBytes() - before)
           .as("bytes written by a defragmentation that has nothing to free")
           .isLessThan(QUOTA_BYTES / 8);
