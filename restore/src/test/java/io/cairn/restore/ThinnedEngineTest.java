@@ -120,7 +120,7 @@ final class ThinnedEngineTest {
     try (StorageEngine engine = open(backend)) {
       engine.commit(List.copyOf(rows));
       engine.commit(deletions);
-      long rowBytes = rows.getFirst().key().length() + rows.getFirst().value().length();
+      int rowBytes = rows.getFirst().key().length() + rows.getFirst().value().length();
       return (double) engine.size().inUseBytes() / (rowBytes * (rows.size() - deletions.size()));
     }
   }

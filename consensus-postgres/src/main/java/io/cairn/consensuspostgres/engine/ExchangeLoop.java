@@ -202,7 +202,7 @@ final class ExchangeLoop {
   private void grantWrites(int chunkBytes) {
     Configuration members = applier.point().configuration();
     int bytes = UploadPacer.grantBytes(chunkBytes, members.voters().size());
-    tellOthers(members, ByteBuffer.allocate(Integer.BYTES).putInt(bytes));
+    tellOthers(members, ByteBuffer.allocate(Integer.BYTES).putInt(bytes).array());
     granted(bytes);
   }
 
@@ -360,7 +360,8 @@ final class ExchangeLoop {
     reads.complete(confirmed.index());
     if (response.receipt().sequence() == sequence) {
       tellOthers(
-          applied.configuration(), ByteBuffer.allocate(Long.BYTES).putLong(confirmed.index()));
+          applied.configuration(),
+          ByteBuffer.allocate(Long.BYTES).putLong(confirmed.index()).array());
     }
     // A closed segment is soon dropped. A member that lost its entries in a crash would depend on
     // the snapshot, which a diverged leader may have stored.
@@ -375,8 +376,8 @@ final class ExchangeLoop {
   }
 
   /** The length of a message tells its kind. Members ignore the lengths that they do not know. */
-  private void tellOthers(Configuration members, ByteBuffer message) {
-    Bytes hint = Bytes.of(message.array());
+  private void tellOthers(Configuration members, byte[] message) {
+    Bytes hint = Bytes.of(message);
     for (List<Long> group : List.of(members.voters(), members.learners())) {
       for (long member : group) {
         if (member != options.memberId()) {

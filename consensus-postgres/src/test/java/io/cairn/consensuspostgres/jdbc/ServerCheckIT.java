@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.consensuspostgres.journal.Client;
 import io.cairn.consensuspostgres.journal.Journal;
+import java.util.SimpleTimeZone;
 import java.util.TimeZone;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -53,10 +54,10 @@ final class ServerCheckIT {
   @Test
   void timeZoneThatTheServerLacksStopsNoLogin() throws Exception {
     TimeZone original = TimeZone.getDefault();
-    TimeZone.setDefault(TimeZone.getTimeZone("JST"));
+    TimeZone.setDefault(new SimpleTimeZone(9 * 3_600_000, "Nowhere/Known"));
     try {
       assertThat(journals.client(server, 1).write("x").index()).isEqualTo(1);
-      assertThat(TimeZone.getDefault().getID()).isEqualTo("JST");
+      assertThat(TimeZone.getDefault().getID()).isEqualTo("Nowhere/Known");
     } finally {
       TimeZone.setDefault(original);
     }
