@@ -93,8 +93,11 @@ public final class RequestJson {
     } catch (MalformedJsonException | EOFException e) {
       // Keep only the position from the JSON library's error message. The rest refers to Java
       // classes and would not help the client.
-      Matcher position = POSITION.matcher(String.valueOf(e.getMessage()));
-      throw new IOException("invalid JSON" + (position.find() ? position.group() : ""), e);
+      String message = String.valueOf(e.getMessage());
+      Matcher position = POSITION.matcher(message);
+      String where = position.find() ? position.group() : "";
+      String why = message.startsWith("Unpaired surrogate") ? ": invalid UTF-8" : "";
+      throw new IOException("invalid JSON" + where + why, e);
     }
     return Bytes.of(ByteBufUtil.getBytes(request.out));
   }
@@ -228,7 +231,7 @@ public final class RequestJson {
 
   /**
    * Reads a string and encodes it as UTF-8. An escape sequence that produces an unpaired surrogate
-   * is rejected, because UTF-8 cannot encode it.
+   * is rejected, because UTF-8 cannot encode it. An application's older Gson lets it pass.
    */
   private byte[] readUtf8(FieldDescriptor field) throws IOException {
     require(JsonToken.STRING, field);
