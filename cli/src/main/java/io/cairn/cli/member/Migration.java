@@ -69,7 +69,7 @@ final class Migration {
       if (after > before) {
         warn.accept(
             ("Warning: the store counts about %d MiB toward the quota, in place of %d MiB. Start"
-                 + " the member with a --quota-backend-bytes above that, or it can stop all writes")
+                    + " the member with a --quota-backend-bytes above that, or it refuses writes")
                 .formatted(after, before));
       }
       return "migrated '%s' from '%s' to '%s': %d rows, %d MiB, revision %d"

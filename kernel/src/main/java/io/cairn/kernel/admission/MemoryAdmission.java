@@ -40,7 +40,7 @@ public final class MemoryAdmission {
    * The reserve is this part of the limit. The memory above the limit is needed for deletions, and
    * a write takes little of the index.
    */
-  private static final double RESERVE_DIVISOR = 32;
+  private static final int RESERVE_DIVISOR = 32;
 
   /** What an older revision takes of the index. */
   private static final int HISTORY_BYTES = 21;
@@ -74,7 +74,9 @@ public final class MemoryAdmission {
             context.statePublisher(),
             key ->
                 KeyIndex.bytesOfKey(key.keyLength())
-                    + HISTORY_BYTES * key.footprint().historyRecords());
+                    + HISTORY_BYTES * key.footprint().historyRecords(),
+            state -> state.index().putKeyBytes(),
+            () -> indexBytes() - limits.indexBytes().value());
     context
         .statePublisher()
         .listen((_, after) -> after.store().index().admitsUpTo(limits.indexBytes().value()));
@@ -101,11 +103,11 @@ public final class MemoryAdmission {
       return true;
     }
     Limit limit = limits.indexBytes();
-    long excess = indexBytes() + bytes - tombstoneBytes() / 4 * 3 - limit.value();
+    long excess = indexBytes() - tombstoneBytes() / 4 * 3 - limit.value();
     Optional<Share> refused =
-        excess <= 0
+        excess + bytes <= 0
             ? Optional.empty()
-            : reserve.findRefusal(write, RESERVE_DIVISOR * excess / limit.value());
+            : reserve.findRefusal(write, excess, bytes, limit.value() / RESERVE_DIVISOR);
     if (refused.isPresent() && refusedPuts.add(refused.get().name())) {
       context
           .log()

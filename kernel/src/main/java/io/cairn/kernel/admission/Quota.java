@@ -38,6 +38,7 @@ final class Quota {
   private final SpaceAccount account;
   private final AlarmRegistry alarms;
   private final Runnable explain;
+  private final Refusals explanations;
   private final Reserve reserve;
   private final long quotaBytes;
   private final long reserveBytes;
@@ -50,12 +51,18 @@ final class Quota {
     this.alarms = alarms;
     this.explain = explain;
     this.refusals = new Refusals(context);
-    this.reserve = new Reserve(context.statePublisher(), IndexCursor::recordBytes);
+    this.explanations = new Refusals(context);
     this.quotaBytes = context.options().effectiveQuotaBytes();
     long tenth = quotaBytes / 10;
     boolean isUseful = tenth / RESERVE_REQUESTS_MIN >= context.options().maxRequestBytes();
     // The heap has no room above the quota.
     this.reserveBytes = isUseful && !context.options().memory().holdsData() ? tenth : 0;
+    this.reserve =
+        new Reserve(
+            context.statePublisher(),
+            IndexCursor::recordBytes,
+            account::addedBytes,
+            () -> reserveBytes == 0 ? 0 : account.usedBytes() - quotaBytes);
   }
 
   /** Whether this many more bytes certainly fit below the quota. */
@@ -87,10 +94,10 @@ final class Quota {
       return CompletableFuture.allOf();
     }
     long excess = account.usedBytes() - quotaBytes;
-    if (reserveBytes == 0 || excess >= reserveBytes) {
+    if (reserveBytes == 0 || reserve.usedOf(excess, 0) >= reserveBytes) {
       return StoreFutures.then(raiseAlarm(), _ -> StoreFutures.refused(new Reason.NoSpace()));
     }
-    Optional<Share> refused = reserve.findRefusal(write, (double) (excess + bytes) / reserveBytes);
+    Optional<Share> refused = reserve.findRefusal(write, excess, bytes, reserveBytes);
     if (refused.isEmpty()) {
       return CompletableFuture.allOf();
     }
@@ -100,6 +107,8 @@ final class Quota {
               + " prefixes go on. Delete keys and compact, or raise --quota-backend-bytes",
           field("prefix", refused.get().name()),
           field("percent-of-store", Math.round(100 * refused.get().part())));
+    }
+    if (explanations.add("")) {
       explain.run();
     }
     return StoreFutures.refused(new Reason.NoSpace());

@@ -84,9 +84,7 @@ public final class SpaceAccount {
     Reading last = readingOf(state);
     return last == null
         ? retainedBytes()
-        : Math.min(
-            retainedBytes(),
-            last.bytes() + state.index().putBytes() + leaseBytes() - last.receivedBytes());
+        : Math.min(retainedBytes(), last.bytes() + addedBytes(state) - last.receivedBytes());
   }
 
   boolean isCurrent() {
@@ -105,6 +103,11 @@ public final class SpaceAccount {
     StorageSize size = engine.size();
     reading = new Reading(store, size.inUseBytes(), received, time.nanos());
     return new StorageSize(size.allocatedBytes(), Math.min(size.allocatedBytes(), usedBytes()));
+  }
+
+  /** Grows by what each put or lease counts. */
+  long addedBytes(State state) {
+    return state.index().putBytes() + leaseBytes();
   }
 
   private long leaseBytes() {

@@ -139,7 +139,7 @@ public final class WriteAdmission {
 
   /**
    * Fails if the store fits into this member's quota, but not into that of {@code learner}, which
-   * would stop all writes as a voter. A learner that does not respond passes, as in etcd.
+   * would refuse writes as a voter. A learner that does not respond passes, as in etcd.
    */
   public CompletableFuture<?> checkLearner(long learner) {
     long timeoutNanos = context.options().electionMillis() * 1_000_000L / 2;
@@ -167,9 +167,9 @@ public final class WriteAdmission {
             .thenAccept(isOver -> {
               if (isOver) {
                 quota.warn(
-                    "this member begins above its quota, so puts through it can be refused or"
-                        + " raise the alarm. If it is new or has another backend, restart it with"
-                        + " a larger --quota-backend-bytes");
+                    "this member begins above its quota, so it refuses puts below the largest"
+                        + " prefixes. If it is new or has another backend, restart it with a larger"
+                        + " --quota-backend-bytes");
               }
             });
   }

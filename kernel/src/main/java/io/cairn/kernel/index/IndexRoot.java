@@ -10,7 +10,8 @@ package io.cairn.kernel.index;
  * @param epoch the sequence number of this publication, starting at 1
  * @param leasedPage the root page of the tree of leased keys
  * @param putBytes the size of all puts that the index has had, by {@link RecordSize#counted}
- * @param freedBytes the part of it that compactions have removed
+ * @param putKeyBytes the same, by {@link KeyIndex#bytesOfKey}
+ * @param freedBytes the part of {@code putBytes} that compactions have removed
  */
 public record IndexRoot(
     int page,
@@ -19,6 +20,7 @@ public record IndexRoot(
     long epoch,
     int leasedPage,
     long putBytes,
+    long putKeyBytes,
     long freedBytes) {
   /** What the records count toward the size of the store. */
   public long recordBytes() {

@@ -34,6 +34,7 @@ public final class IndexWriter implements IndexReader {
   private final LeafPacking packing;
   private long newest;
   private long putBytes;
+  private long putKeyBytes;
   private long freedBytes;
 
   IndexWriter(
@@ -102,6 +103,7 @@ public final class IndexWriter implements IndexReader {
     InvariantViolation.check(!key.isEmpty(), "the key is not empty");
     newest = Math.max(newest, main);
     putBytes += RecordSize.counted(key.length(), valueLength);
+    putKeyBytes += KeyIndex.bytesOfKey(key.length());
     byte[] array = key.array();
     int leaf = editor.descend(array, key.offset(), key.length());
     PageMemory s = slab.memory(leaf);
@@ -217,7 +219,7 @@ public final class IndexWriter implements IndexReader {
   public IndexRoot publish(long revision) {
     InvariantViolation.check(revision >= newest, "a batch is published at its newest revision");
     newest = revision;
-    return index.publish(editor.root(), revision, putBytes, freedBytes);
+    return index.publish(editor.root(), revision, putBytes, putKeyBytes, freedBytes);
   }
 
   /** Counts the records of a tree that was loaded in bulk. */

@@ -61,7 +61,7 @@ public final class KeyIndex implements AutoCloseable {
   public KeyIndex(long limitBytes) {
     this.limitBytes = limitBytes;
     this.admittedBytes = limitBytes;
-    published = new IndexRoot(editor.root(), 0, 0, reclamation.batch(), leased.root(), 0, 0);
+    published = new IndexRoot(editor.root(), 0, 0, reclamation.batch(), leased.root(), 0, 0, 0);
     reclamation.nextBatch();
   }
 
@@ -86,11 +86,18 @@ public final class KeyIndex implements AutoCloseable {
     return published;
   }
 
-  IndexRoot publish(int page, long revision, long putBytes, long freedBytes) {
+  IndexRoot publish(int page, long revision, long putBytes, long putKeyBytes, long freedBytes) {
     long alive = Tree.alive(slab, page);
     IndexRoot root =
         new IndexRoot(
-            page, revision, alive, reclamation.batch(), leased.root(), putBytes, freedBytes);
+            page,
+            revision,
+            alive,
+            reclamation.batch(),
+            leased.root(),
+            putBytes,
+            putKeyBytes,
+            freedBytes);
     published = root;
     reclamation.nextBatch();
     long bytes = writtenBytes();

@@ -43,6 +43,7 @@ final class EngineScans {
   private int open;
   private boolean stopping;
   private boolean areBackupsStopped;
+  private @Nullable Runnable afterBackups;
 
   // Completed once, when the last view is closed.
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -107,6 +108,13 @@ final class EngineScans {
     left.forEach(DatabaseStream::close);
   }
 
+  /** If a backup is running, runs {@code action} when no view is open. The last call wins. */
+  synchronized void afterBackups(Runnable action) {
+    if (!streams.isEmpty()) {
+      afterBackups = action;
+    }
+  }
+
   private synchronized @Nullable Reason admit() {
     if (stopping) {
       return new Reason.Stopped();
@@ -123,6 +131,10 @@ final class EngineScans {
     synchronized (this) {
       open--;
       last = stopping && open == 0;
+      if (open == 0 && afterBackups != null && !stopping) {
+        lane.execute(afterBackups);
+        afterBackups = null;
+      }
     }
     if (last) {
       stopped.complete(null);

@@ -189,7 +189,17 @@ public final class MaintenanceFacade implements MaintenanceService {
     // it, defragments it and disarms the alarm. If defragmentation returned before the space was
     // free, the alarm would be raised again.
     return context.administer(
-        caller, () -> StoreFutures.then(parts.compacted().get(), _ -> spaceReclaimer.reclaim()));
+        caller, () -> StoreFutures.then(parts.compacted().get(), _ -> reclaim()));
+  }
+
+  /**
+   * A backup keeps space in use, so the work is repeated after it. The reclaimer logs a failure.
+   */
+  private CompletableFuture<Void> reclaim() {
+    reads.afterBackups(() -> {
+      var _ = spaceReclaimer.reclaim();
+    });
+    return spaceReclaimer.reclaim();
   }
 
   @Override

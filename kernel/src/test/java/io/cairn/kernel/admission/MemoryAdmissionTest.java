@@ -80,6 +80,26 @@ final class MemoryAdmissionTest {
     assertThat(world.logged).anyMatch(line -> line.matches(".*memory limit.*/queue/.*"));
   }
 
+  /** Kubernetes needs a put for each compaction. */
+  @Test
+  void scatteredDeletionsStopNoSmallPrefix() {
+    long limit = 2 * LIMIT;
+    world.close();
+    world = new KernelWorld(options(limit));
+    IntFunction<PutRequest> puts = i -> put("/queue/%08d".formatted(i), 0);
+    int created = fill(puts);
+
+    for (int i = 0; i < created; i += 10) {
+      world.done(
+          kv().delete(
+                  Caller.LOCAL, new DeleteRequest(KeyRange.single(puts.apply(i).key()), false)));
+    }
+
+    assertThat(index().chargedBytes()).isGreaterThan(limit + limit / 32);
+    assertThat(isAdmitted(puts.apply(created))).isFalse();
+    assertThat(fill(_ -> put("compact_rev_key", 0))).isBetween(100, 200);
+  }
+
   @Test
   void gapsThatScatteredChangesLeaveDoNotCount() {
     Random random = new Random(2);

@@ -235,6 +235,21 @@ final class QuotaTest {
     assertThat(fillSlowly(created)).isGreaterThan(created * 14 / 10);
   }
 
+  /** An engine grows by the deletions before it shrinks. Another backend begins larger. */
+  @Test
+  void excessThatNoPutHasCausedStopsOnlyLargePrefixesAndRaisesNoAlarm() {
+    world.engine().compress(3);
+    int created = fillSlowly(0);
+
+    world.engine().compress(2);
+
+    assertThat(percentUsed()).isGreaterThan(140);
+    assertThat(admits("/queue/" + created, LARGE)).isFalse();
+    assertThat(admits("/queue/0", LARGE)).isFalse();
+    assertThat(fill(_ -> put("/app/leader", 100))).isBetween(100, (int) QUOTA / 10 / 100);
+    assertThat(alarms()).isEmpty();
+  }
+
   @Test
   void failedEngineRaisesNoAlarm() {
     TestOptions options = options();

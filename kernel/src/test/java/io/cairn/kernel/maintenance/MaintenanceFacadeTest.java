@@ -195,6 +195,20 @@ final class MaintenanceFacadeTest {
     assertThat(world.logged).anyMatch(line -> line.startsWith("finished defragment"));
   }
 
+  @Test
+  void defragmentationBesideABackupIsRepeatedAfterIt() {
+    world.done(put("a", "1"));
+    try (var _ = world.done(maintenance.backup(Caller.LOCAL))) {
+      world.done(maintenance.defragment(Caller.LOCAL));
+      assertThat(world.logged).filteredOn(line -> line.startsWith("finished defrag")).hasSize(1);
+    }
+    world.time.run();
+    world.done(maintenance.backup(Caller.LOCAL)).close();
+    world.time.run();
+
+    assertThat(world.logged).filteredOn(line -> line.startsWith("finished defrag")).hasSize(2);
+  }
+
   /** After defragmentation, an operator disarms the NOSPACE alarm and expects writes to resume. */
   @Test
   void defragmentationFreesWhatIsBeingCompacted() {
