@@ -68,7 +68,7 @@ public sealed interface PeerRequest {
     public static final Reason REFUSAL =
         new Reason.Refused(
             Refusal.FAILED_PRECONDITION,
-            "cairn: the store exceeds the learner's quota; restart the learner with a larger"
+            "the store exceeds the learner's quota; restart the learner with a larger"
                 + " --quota-backend-bytes. A backend without compression needs more");
   }
 

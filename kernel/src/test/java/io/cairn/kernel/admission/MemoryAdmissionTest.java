@@ -87,9 +87,16 @@ final class MemoryAdmissionTest {
     world.close();
     world = new KernelWorld(options(limit));
     IntFunction<PutRequest> puts = i -> put("/queue/%08d".formatted(i), 0);
-    int created = fill(puts);
+    // Deleting a key that was not the first of its revision widens the rows of its leaf.
+    int first = 0;
+    for (; index().chargedBytes() < limit - PAGES; first += 2) {
+      List<Operation> pair = List.of(puts.apply(first), puts.apply(first + 1));
+      world.done(kv().txn(Caller.LOCAL, new TxnRequest(List.of(), pair, List.of())));
+    }
+    int paired = first;
+    int created = paired + fill(i -> puts.apply(paired + i));
 
-    for (int i = 0; i < created; i += 10) {
+    for (int i = 1; i < created; i += 50) {
       world.done(
           kv().delete(
                   Caller.LOCAL, new DeleteRequest(KeyRange.single(puts.apply(i).key()), false)));
