@@ -251,6 +251,11 @@ public final class SimulatedMember {
     return true;
   }
 
+  /** Whether the member runs on an older copy, and has not recorded a refusal yet. */
+  boolean awaitsRefusal() {
+    return isRunning() && directory.needsWitness();
+  }
+
   private boolean lacksWitness() {
     return directory.needsWitness()
         && cluster.witnesses(this, directory.bootOfCopy()).stream().noneMatch(this::canReach);

@@ -220,7 +220,10 @@ final class SimulatedRebuild {
 
   private void interrupt() {
     SimulatedMember victim = rng.below(2) == 0 ? member : cluster.leader();
-    if (victim != null && victim.isUp() && cluster.outside().hasFaults()) {
+    // An older copy that outlives its witness is a documented way to lose writes.
+    boolean needsWitness =
+        cluster.members().values().stream().anyMatch(SimulatedMember::awaitsRefusal);
+    if (victim != null && victim.isUp() && cluster.outside().hasFaults() && !needsWitness) {
       cluster.reached().count("snapshots interrupted");
       victim.crash(false);
       restartLater(victim);

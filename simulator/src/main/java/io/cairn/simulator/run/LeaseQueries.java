@@ -34,7 +34,7 @@ final class LeaseQueries {
    * A response, and the member's revisions at the call and at the response.
    *
    * @param leadMillis a task that waits for a sync runs ahead of the simulation, and may have set
-   *     the deadline by a clock that was this much later
+   *     the deadline by a clock that was this much later. A clock runs up to a tenth too fast
    */
   private record Query(LeaseService.TimeToLive response, long from, long to, long leadMillis) {}
 
@@ -77,7 +77,7 @@ final class LeaseQueries {
                                     found,
                                     from,
                                     store.published().state().revision(),
-                                    Math.ceilDiv(queue.leadNanos(), 1_000_000))));
+                                    Math.ceilDiv(queue.leadNanos() * 11 / 10, 1_000_000))));
               }
             });
   }
