@@ -196,7 +196,11 @@ final class ConsoleHealthIT {
   @Test
   void refusedPrefixIsNamedAsText(@TempDir Path directory) throws Exception {
     try (HttpServer server =
-        HttpServer.start(directory, "--quota-backend-bytes=400000", "--max-request-bytes=10000")) {
+        HttpServer.start(
+            directory,
+            "--backend=rocksdb",
+            "--quota-backend-bytes=400000",
+            "--max-request-bytes=10000")) {
       browser.open(server.console(""));
       browser.awaitText(HEALTHY);
 
