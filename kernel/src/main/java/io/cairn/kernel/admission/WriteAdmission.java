@@ -35,6 +35,12 @@ public final class WriteAdmission {
   /** A lease has no key, and so no share of the store. */
   private static final Operation NO_PUTS = new TxnRequest(List.of(), List.of(), List.of());
 
+  /**
+   * A write in flight that adds at most this much is not counted, which would slow the lane that
+   * completes it. Together such writes add little, because the waiting proposals are limited.
+   */
+  private static final long UNCOUNTED_BYTES_MAX = 1024;
+
   private final ServiceContext context;
   private final PeerCalls calls;
   private final Quota quota;
@@ -110,6 +116,9 @@ public final class WriteAdmission {
   }
 
   private <R> CompletableFuture<R> inFlight(long store, long index, CompletableFuture<R> outcome) {
+    if (Math.max(store, index) <= UNCOUNTED_BYTES_MAX) {
+      return outcome;
+    }
     storeBytes.add(store);
     indexBytes.add(index);
     var _ =
