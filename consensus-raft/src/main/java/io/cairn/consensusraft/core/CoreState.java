@@ -74,7 +74,7 @@ final class CoreState {
     this.settings = settings;
     this.rng = rng;
     this.log = log;
-    this.durability = new Durability(log.last(), recovered.hardState().commit());
+    this.durability = new Durability(log.last(), recovered.hardState());
     this.reads = new ReadIndexQueue(rng.split("read-index").next() >>> 2);
     this.term = recovered.hardState().term();
     this.vote = recovered.hardState().vote();

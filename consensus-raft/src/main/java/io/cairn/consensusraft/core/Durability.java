@@ -17,13 +17,13 @@ final class Durability {
 
   private static final class Pending {
     final long token;
-    final long commit;
+    final HardState hardState;
     long last;
 
-    Pending(long token, long last, long commit) {
+    Pending(long token, long last, HardState hardState) {
       this.token = token;
       this.last = last;
-      this.commit = commit;
+      this.hardState = hardState;
     }
   }
 
@@ -32,20 +32,20 @@ final class Durability {
   private long durableToken;
   private long durable;
 
-  /** The commit index that is recorded durably. */
-  private long commit;
+  /** The term and the commit index that are recorded durably. */
+  private HardState recorded;
 
-  Durability(long durable, long commit) {
+  Durability(long durable, HardState recorded) {
     this.durable = durable;
-    this.commit = commit;
+    this.recorded = recorded;
   }
 
   private Durability(Durability other) {
-    other.pending.forEach(p -> pending.add(new Pending(p.token, p.last, p.commit)));
+    other.pending.forEach(p -> pending.add(new Pending(p.token, p.last, p.hardState)));
     this.lastToken = other.lastToken;
     this.durableToken = other.durableToken;
     this.durable = other.durable;
-    this.commit = other.commit;
+    this.recorded = other.recorded;
   }
 
   Durability copy() {
@@ -67,23 +67,28 @@ final class Durability {
     return durable;
   }
 
+  /** The last term that the log records durably. */
+  long term() {
+    return recorded.term();
+  }
+
   /** Whether the log durably records that the entry at {@code index} is committed. */
   boolean isCommitRecorded(long index) {
-    return index <= commit;
+    return index <= recorded.commit();
   }
 
   /** Whether an in-flight log write will record that the entry at {@code index} is committed. */
   boolean isCommitBeingRecorded(long index) {
-    return !pending.isEmpty() && index <= pending.getLast().commit;
+    return !pending.isEmpty() && index <= pending.getLast().hardState.commit();
   }
 
   /**
-   * Registers a log write and returns its token. The write stores the commit index, and makes all
+   * Registers a log write and returns its token. The write stores the hard state, and makes all
    * entries up to {@code last} durable.
    */
-  long issue(long last, long commitIndex) {
+  long issue(long last, HardState hardState) {
     lastToken++;
-    pending.add(new Pending(lastToken, last, commitIndex));
+    pending.add(new Pending(lastToken, last, hardState));
     return lastToken;
   }
 
@@ -97,7 +102,7 @@ final class Durability {
       Pending done = pending.removeFirst();
       durableToken = done.token;
       durable = Math.max(durable, done.last);
-      commit = Math.max(commit, done.commit);
+      recorded = done.hardState;
     }
   }
 
@@ -108,7 +113,7 @@ final class Durability {
   void addTo(Fingerprint print) {
     // Leave the tokens out of the fingerprint. They keep increasing, so they would make equivalent
     // states look different. Include the number of pending writes instead.
-    print.add(durable).add(commit).add(pending.size());
-    pending.forEach(p -> print.add(p.last).add(p.commit));
+    print.add(durable).add(recorded.commit()).add(pending.size());
+    pending.forEach(p -> print.add(p.last).add(p.hardState.commit()));
   }
 }

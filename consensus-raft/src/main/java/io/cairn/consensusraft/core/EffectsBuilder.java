@@ -75,14 +75,9 @@ final class EffectsBuilder {
     if (hardStateChanged || snapshot != null || state.log.hasUnpersisted()) {
       long truncatedFrom = state.log.takeTruncatedFrom();
       List<Entry> entries = state.log.takeUnpersisted();
-      long token = state.durability.issue(state.log.last(), state.commit);
-      persist =
-          new Effects.Persist(
-              token,
-              new HardState(state.term, state.vote, state.commit),
-              snapshot,
-              truncatedFrom,
-              entries);
+      HardState hardState = new HardState(state.term, state.vote, state.commit);
+      long token = state.durability.issue(state.log.last(), hardState);
+      persist = new Effects.Persist(token, hardState, snapshot, truncatedFrom, entries);
     }
     return new Effects(
         persist, outgoing(state), apply, reads, dropped, state.view(), pages, snapshots);

@@ -511,6 +511,11 @@ public final class RaftCore {
     return state.durability.durable();
   }
 
+  /** Whether the current term is durable. Until then, this member applies none of its entries. */
+  public boolean isTermDurable() {
+    return state.durability.term() == state.term;
+  }
+
   /**
    * The index up to which entries are durable on this member and have also been passed to the state
    * machine. The state machine must not persist the effects of later entries (O3).

@@ -211,7 +211,8 @@ public final class ProposalTracker {
       return;
     }
     RoleView role = core.role();
-    if (role.kind() == RoleKind.LEADER || role.leader() == 0) {
+    // A member whose disk hangs in a new term could not learn the outcome of what it sends.
+    if (role.kind() == RoleKind.LEADER || role.leader() == 0 || !core.isTermDurable()) {
       return;
     }
     // A proposal that has long waited for a leader still needs time to learn its outcome.

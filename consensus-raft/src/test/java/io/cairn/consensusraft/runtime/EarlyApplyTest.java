@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.consensusraft.runtime.RaftCluster.Member;
 import io.cairn.consensusraft.runtime.TestMachine.Command;
+import io.cairn.spi.consensus.DropReason;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -73,6 +74,26 @@ final class EarlyApplyTest {
     assertThat(recovered).doesNotContain(command.text);
     assertThat(slow.machine().applied()).contains(command.text);
     cluster.checker.checkEnd();
+  }
+
+  /** The first entry of the new term waits for the disk, and so would each response. */
+  @Test
+  void formerLeaderWhoseDiskHangsSendsNoProposalThatItCannotAnswer() {
+    Member stalled = slow(cluster.leader());
+    long successor = cluster.follower().id;
+    stalled.logDelayMillis = 20_000;
+    CompletableFuture<Void> transfer =
+        stalled.consensus().transferLeadership(successor).toCompletableFuture();
+    assertThat(cluster.world.runUntil(transfer::isDone, RaftCluster.ELECTION_MILLIS)).isTrue();
+
+    Command expired = stalled.propose();
+    cluster.world.passMillis(18_000);
+    Command late = stalled.propose();
+    cluster.world.passMillis(60_000);
+
+    assertThat(cluster.leader().id).isEqualTo(successor);
+    assertThat(expired.dropped).isEqualTo(DropReason.NO_LEADER);
+    assertThat(stalled.machine().applied()).contains(late.text).doesNotContain(expired.text);
   }
 
   private Member slow(Member member) {

@@ -66,8 +66,11 @@ final class ProposalTrackerTest {
 
   /** Member 2 leads term {@code term}, and waiting proposals are forwarded to it. */
   private void follow(long term) {
-    core.step(
-        List.of(new Input.Receive(new Message.Heartbeat(new Message.Header(2, 1, term, 0), 0, 0))));
+    Message heartbeat = new Message.Heartbeat(new Message.Header(2, 1, term, 0), 0, 0);
+    Effects.Persist persist = core.step(List.of(new Input.Receive(heartbeat))).persist();
+    if (persist != null) {
+      core.step(List.of(new Input.Persisted(persist.token())));
+    }
     own.dispatch();
   }
 
