@@ -112,7 +112,7 @@ final class Symptoms {
     boolean hasAlternative = peers.servingTicks() >= PROMPT || before.divertsRequests();
     boolean makesNoProgress = Math.max(idle.waited(), unrenewableTicks) >= ELECTION;
     boolean isBlocked = read.lag.waited() >= ELECTION && makesNoProgress;
-    // A leader sends its clients away before it hands over, because the new term needs its disk.
+    // Clients leave while the member still serves from memory, so that none loses a write.
     boolean isDiskLate = disk.ticks() >= LASTING / 2;
     long ticksBehindPeer = Math.min(read.lag.ticks(), peers.servingTicks());
     boolean lags = ticksBehindPeer > (before.divertsRequests() ? PROMPT : LASTING);
@@ -135,15 +135,13 @@ final class Symptoms {
 
   /**
    * Says why the log takes an election timeout to get through the leader, if it does. A follower's
-   * own disk and state machine say nothing about that.
+   * own state machine says nothing about that. Nor does a late disk, until it stops the state
+   * machine: a new term would need that disk, and so end the service from memory.
    *
    * @param mayBeOneEntry whether only the log's messages are slow. One large entry on a long link
    *     does that under any leader, so the delay must last
    */
   @Nullable String findLateness(boolean leads, boolean mayBeOneEntry) {
-    if (leads && disk.ticks() >= ELECTION) {
-      return "its disk is slow";
-    }
     if (leads && Math.min(unapplied.waited(), idle.waited()) >= ELECTION) {
       return "it has stopped applying changes; check its disk";
     }

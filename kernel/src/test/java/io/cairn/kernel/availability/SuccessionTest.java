@@ -19,15 +19,15 @@ final class SuccessionTest {
   private final MonitoredMember member = new MonitoredMember();
 
   @ParameterizedTest
-  @ValueSource(strings = {"disk", "state machine", "links"})
+  @ValueSource(strings = {"state machine", "links"})
   void lateLeaderHandsOverAndRepeatsAFailedTransfer(String cause) {
     member.lead(TERM);
     member.reports.put(2L, NO_BETTER);
     member.reports.put(3L, cause.equals("links") ? OFFERING : PROMPT);
-    switch (cause) {
-      case "disk" -> member.loggedIndex = 0;
-      case "links" -> member.delayLog(60_000);
-      default -> member.stopApplying();
+    if (cause.equals("links")) {
+      member.delayLog(60_000);
+    } else {
+      member.stopApplying();
     }
 
     var _ = member.after(cause.equals("links") ? 3_900 : 1_900);
@@ -42,12 +42,26 @@ final class SuccessionTest {
   void lateLeaderStaysIfNoPeerIsBetterOff() {
     member.lead(TERM);
     member.reports.put(2L, NO_BETTER);
-    member.loggedIndex = 0;
+    member.stopApplying();
 
     var _ = member.after(60_000);
 
     assertThat(member.successors).isEmpty();
     assertThat(member.logged).filteredOn(line -> line.contains("no member offers")).hasSize(1);
+  }
+
+  @Test
+  void leaderWhoseDiskHangsStaysForAsLongAsItApplies() {
+    member.lead(TERM);
+    member.reports.put(2L, PROMPT);
+    member.loggedIndex = 0;
+
+    var _ = member.after(60_000);
+    assertThat(member.successors).isEmpty();
+    member.stopApplying();
+    var _ = member.after(2_500);
+
+    assertThat(member.successors).containsExactly(2L);
   }
 
   @Test

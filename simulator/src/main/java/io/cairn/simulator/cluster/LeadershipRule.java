@@ -17,7 +17,6 @@ public enum LeadershipRule {
   QUORUM("no majority has responded"),
   SIGN_OF_LIFE(""),
   TRANSFER("this member is taking over"),
-  HAND_OVER_FOR_DISK("its disk is slow"),
   HAND_OVER_FOR_LINKS("its links are slow"),
   HAND_OVER_FOR_STATE_MACHINE("it has stopped applying"),
   PAUSE("will not offer to lead"),
