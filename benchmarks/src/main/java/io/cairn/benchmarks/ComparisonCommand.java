@@ -136,6 +136,12 @@ final class ComparisonCommand implements Callable<Integer> {
   int manyKeys = 1_000_000;
 
   @Option(
+      names = "--random-percent",
+      paramLabel = "N",
+      description = "The share of each value in the rows 'large' that does not compress (33).")
+  int randomPercent = 33;
+
+  @Option(
       names = {"--directory", "--folder"},
       paramLabel = "PATH",
       description = "The directory for data (the temporary directory).")
@@ -189,6 +195,7 @@ final class ComparisonCommand implements Callable<Integer> {
             atLeast("--warm-up", warmSeconds, 0.1),
             within("--keys", keys, 1_000, Workload.KEYS_MAX - 1),
             within("--many-keys", manyKeys, 10_000, Workload.KEYS_MAX - 1),
+            within("--random-percent", randomPercent, 0, 100),
             within("--pods", pods, 1, 1_000_000),
             within("--members", members, 1, MEMBERS_MAX),
             Duration.ofMillis(within("--sync-delay", syncDelayMillis, 0, 500)),

@@ -34,7 +34,8 @@ final class LargeStoreTrial implements Trial {
       try (ServerProcess server = ServerProcess.prepare(contender, settings)) {
         server.start();
         MemberProcess leader = server.leader();
-        try (LargeStore store = new LargeStore(leader.endpoint(), row.size())) {
+        try (LargeStore store =
+            new LargeStore(leader.endpoint(), row.size(), settings.randomPercent())) {
           measure(
               server,
               store,

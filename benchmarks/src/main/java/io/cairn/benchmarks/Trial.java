@@ -21,6 +21,7 @@ interface Trial {
    * @param warmSeconds how long a started server is warmed up
    * @param keys how many keys the loads use
    * @param manyKeys the number of keys for measurements on a large store
+   * @param randomPercent the share of each value in the rows {@code large} that does not compress
    * @param pods the number of pods in the Kubernetes-shaped load
    * @param members how many members each server has
    * @param syncDelay the time that is added to every sync of a file
@@ -32,6 +33,7 @@ interface Trial {
       double warmSeconds,
       int keys,
       int manyKeys,
+      int randomPercent,
       int pods,
       int members,
       Duration syncDelay,
@@ -44,6 +46,7 @@ interface Trial {
           warmSeconds,
           keys,
           manyKeys,
+          randomPercent,
           pods,
           1,
           Duration.ZERO,

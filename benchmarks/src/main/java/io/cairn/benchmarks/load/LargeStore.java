@@ -29,8 +29,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 
 /**
- * The client of a store with 20 kinds of objects. A value has 2 to 20 kB, of which a third is
- * random. A failed request throws {@link io.grpc.StatusRuntimeException}.
+ * The client of a store with 20 kinds of objects. A value has 2 to 20 kB. A failed request throws
+ * {@link io.grpc.StatusRuntimeException}.
  */
 public final class LargeStore implements AutoCloseable {
   private static final int KINDS = 20;
@@ -42,10 +42,16 @@ public final class LargeStore implements AutoCloseable {
   private final ManagedChannel channel;
   private final SplittableRandom random = new SplittableRandom(1);
   private final int keysPerKind;
+  private final int randomPercent;
   private long revision;
 
-  /** Connects to a store that will hold about this many megabytes of values. */
-  public LargeStore(InetSocketAddress endpoint, int megabytes) {
+  /**
+   * Connects to a store that will hold about this many megabytes of values.
+   *
+   * @param randomPercent the share of each value that does not compress
+   */
+  public LargeStore(InetSocketAddress endpoint, int megabytes, int randomPercent) {
+    this.randomPercent = randomPercent;
     keysPerKind = (int) (megabytes * 2_000_000L / (VALUE_BYTES_MIN + VALUE_BYTES_MAX) / KINDS);
     channel =
         NettyChannelBuilder.forAddress(endpoint)
@@ -122,14 +128,15 @@ public final class LargeStore implements AutoCloseable {
   private void putEachKind(IntSupplier numbers) {
     TxnRequest.Builder txn = TxnRequest.newBuilder();
     for (int kind = 0; kind < KINDS; kind++) {
-      byte[] third = new byte[random.nextInt(VALUE_BYTES_MIN, VALUE_BYTES_MAX) / 3];
-      random.nextBytes(third);
+      int size = random.nextInt(VALUE_BYTES_MIN, VALUE_BYTES_MAX);
+      byte[] randomPart = new byte[size * randomPercent / 100];
+      random.nextBytes(randomPart);
       // The order of keys is unrelated to the order in which they were written.
       String name = Integer.toHexString(Integer.reverse(numbers.getAsInt()));
       var put =
           PutRequest.newBuilder()
               .setKey(prefix(kind).concat(ByteString.copyFromUtf8(name)))
-              .setValue(ByteString.copyFrom(Arrays.copyOf(third, 3 * third.length)));
+              .setValue(ByteString.copyFrom(Arrays.copyOf(randomPart, size)));
       txn.addSuccess(RequestOp.newBuilder().setRequestPut(put));
     }
     revision = kv().txn(txn.build()).getHeader().getRevision();
