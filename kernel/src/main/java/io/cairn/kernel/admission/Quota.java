@@ -32,6 +32,9 @@ final class Quota {
    */
   private static final int RESERVE_REQUESTS_MIN = 4;
 
+  /** The reserve is used up when it cannot hold a write of at most this size. */
+  private static final int SMALL_WRITE_BYTES = 1024;
+
   final Refusals refusals;
 
   private final ServiceContext context;
@@ -94,7 +97,8 @@ final class Quota {
       return CompletableFuture.allOf();
     }
     long excess = account.usedBytes() - quotaBytes;
-    if (reserveBytes == 0 || reserve.usedOf(excess, 0) >= reserveBytes) {
+    long needed = reserve.usedOf(excess, 0) + Math.min(bytes, SMALL_WRITE_BYTES);
+    if (reserveBytes == 0 || needed >= reserveBytes) {
       return StoreFutures.then(raiseAlarm(), _ -> StoreFutures.refused(new Reason.NoSpace()));
     }
     Optional<Share> refused = reserve.findRefusal(write, excess, bytes, reserveBytes);

@@ -122,9 +122,33 @@ final class QuotaTest {
   }
 
   @Test
+  void putsOfOnePrefixAfterAnotherReachTheAlarm() {
+    for (int prefix = 0; alarms().isEmpty(); prefix++) {
+      String keys = "/" + prefix + "/";
+      assertThat(fill(i -> put(keys + i, 100)) > 0 || !alarms().isEmpty())
+          .as("a new prefix is refused only with the alarm")
+          .isTrue();
+    }
+
+    // The overhead of the engine uses none of the reserve.
+    assertThat(percentUsed()).isBetween(109.8, 111.0);
+  }
+
+  @Test
+  void largePutThatTheReserveCannotHoldRaisesNoAlarm() {
+    fill(i -> put("/queue/" + i, LARGE));
+    for (int id = 1; percentUsed() < 109.7; id++) {
+      assertThat(admits(world.kernel().lease().grant(Caller.LOCAL, id, 1000))).isTrue();
+    }
+
+    assertThat(admits("/app/a", 2 * LARGE)).isFalse();
+    assertThat(alarms()).isEmpty();
+  }
+
+  @Test
   void alarmComesOnceWhenTheReserveIsUsedUp() {
     fill(i -> put("/queue/" + i, LARGE));
-    for (int id = 1; percentUsed() < 110; id++) {
+    for (int id = 1; percentUsed() < 110 - 100.0 * SpaceAccount.LEASE_BYTES / QUOTA; id++) {
       assertThat(admits(world.kernel().lease().grant(Caller.LOCAL, id, 1000))).isTrue();
     }
     assertThat(alarms()).isEmpty();
