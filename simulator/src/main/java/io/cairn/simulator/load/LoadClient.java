@@ -95,7 +95,10 @@ public final class LoadClient {
     return number % 2 == 1;
   }
 
-  /** Whether the pending call is a write that its member may have passed on. */
+  /**
+   * Whether the pending call is a write that its member may have passed on, or waits for one. The
+   * renewal of an expired lease waits for its revocation, as in etcd.
+   */
   public boolean mayBeInFlight() {
     return mayBeInFlight;
   }
@@ -210,8 +213,10 @@ public final class LoadClient {
         credentials.caller(
             false, triesOtherMembers(), task -> member.call(operation, task), room, client);
     mayBeInFlight =
-        !(call instanceof Call.Range || call instanceof Call.KeepAlive)
-            && member.kernel().isServing();
+        member.kernel().isServing()
+            && (call instanceof Call.KeepAlive(long lease)
+                ? recorder.hasLapsed(lease, queue.now())
+                : !(call instanceof Call.Range));
     long calledAt = cluster.kernelDecisions().now();
     CompletionStage<?> result = send(member, caller, call);
     result.whenComplete((response, failure) -> {

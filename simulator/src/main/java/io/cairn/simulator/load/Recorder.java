@@ -89,6 +89,14 @@ public final class Recorder {
     }
   }
 
+  /** Whether the last promise for this lease has run out. */
+  boolean hasLapsed(long lease, long nowNanos) {
+    return promises.reversed().stream()
+        .filter(promise -> promise.lease() == lease)
+        .limit(1)
+        .anyMatch(last -> (nowNanos - last.calledNanos()) / 1_000_000_000 >= last.ttlSeconds());
+  }
+
   private void notePromise(Operation called, Object response, long nowNanos) {
     if (response instanceof LeaseService.Granted granted) {
       promises.add(

@@ -37,8 +37,11 @@ final class SlowLinks {
   /** The bytes that the load writes in an election timeout. */
   static final int LOAD_BYTES = 64 << 10;
 
-  /** When a leader with slow links must have been replaced. */
+  /** When a leader must have been replaced whose links get twice their bandwidth, or more. */
   private static final int REPLACED = 12;
+
+  /** The delay from which the log is late, even if one large entry may be the cause. */
+  private static final int LATE = 3;
 
   /** How long a small write may then take. */
   private static final int WRITE = 2;
@@ -87,7 +90,7 @@ final class SlowLinks {
     if (slow.trouble() == Trouble.ALL_UPLINKS) {
       requireFewReplacements(slow.excess());
     } else if (others.size() > voters.size() / 2) {
-      requireWrites(others, victim == leader ? REPLACED : 0);
+      requireWrites(others, victim == leader ? timeToReplace(slow) : 0);
       if (victim != leader) {
         requireSameTerm("the term ends, although a majority is served");
       }
@@ -97,6 +100,17 @@ final class SlowLinks {
   /** Cancels all further checks. */
   void end() {
     isOver = true;
+  }
+
+  /**
+   * A load of <i>k</i> times the bandwidth needs <i>k</i> / (<i>k</i> − 1) timeouts for each
+   * timeout of delay. The leader's own writes do not pass its downlink, so <i>k</i> can be below 2.
+   */
+  private int timeToReplace(Fault.Slow slow) {
+    int count = members().size();
+    int passing = slow.overload() * (slow.trouble() == Trouble.DOWNLINK ? count - 1 : count);
+    return REPLACED
+        + Math.max(0, Math.ceilDiv(LATE * passing, Math.max(1, passing - count)) - 2 * LATE);
   }
 
   private void apply(Fault.Slow slow, SimulatedMember leader, SimulatedMember victim) {
