@@ -138,11 +138,14 @@ final class KeyState {
       Boolean holds = holds(txn);
       boolean canBe = holds == null || holds == succeeded;
       boolean matchesResponse = response == null || response.succeeded() == succeeded;
-      if (canBe && matchesResponse) {
+      int guessed = 0;
+      for (int guesses = 0; canBe && matchesResponse && guesses < 1 << guessed; guesses++) {
         Step step = new Step(this, when, searchPruning);
+        step.guesses = guesses;
         step.execute(
             succeeded ? txn.success() : txn.failure(),
             response == null ? null : response.results());
+        guessed = Math.max(guessed, step.guessed);
         if (step.isPossible()) {
           result.add(step.state());
         }
@@ -243,6 +246,12 @@ final class KeyState {
     private long print;
     private boolean changed;
     boolean possible = true;
+
+    /** Each bit chooses the branch of one nested transaction that the history leaves open. */
+    int guesses;
+
+    /** How many of these bits have been used. */
+    int guessed;
 
     Step(KeyState before, When when, SearchPruning searchPruning) {
       this.before = before;
@@ -376,6 +385,10 @@ final class KeyState {
           && (cell.modRevision() == UNKNOWN || kv.modRevision() == cell.modRevision());
     }
 
+    private boolean guess() {
+      return (guesses >> guessed++ & 1) != 0;
+    }
+
     void execute(
         List<io.cairn.spi.store.Operation> operations, @Nullable List<OperationResult> results) {
       for (int i = 0; i < operations.size() && possible; i++) {
@@ -387,7 +400,7 @@ final class KeyState {
           case TxnRequest nested -> {
             TxnResult inner = (TxnResult) result;
             Boolean holds = before.holds(nested);
-            boolean succeeded = inner != null ? inner.succeeded() : holds != null && holds;
+            boolean succeeded = inner != null ? inner.succeeded() : holds != null ? holds : guess();
             possible &= holds == null || holds == succeeded;
             execute(
                 succeeded ? nested.success() : nested.failure(),
