@@ -53,6 +53,7 @@ public final class SimulatedMember {
 
   private long boots;
   private boolean isNew = true;
+  private boolean hasOpenedSharedLog;
   private MemberLife.Machine machine = MemberLife.Machine.HEALTHY;
 
   // The member's current process.
@@ -346,6 +347,9 @@ public final class SimulatedMember {
         new ObservedProcess(cluster, this, machine, rng.split("life " + boots));
     process = started;
     life = started.life;
+    if (hasOpenedSharedLog) {
+      started.network.filterDescriptions(rejoin::hideAttributes);
+    }
     cluster.reached().count(boots == 1 ? "first starts" : "restarts");
     started.server.start(started.life, disk(), started.network, started, previous);
   }
@@ -368,6 +372,7 @@ public final class SimulatedMember {
       core.observe(log);
     }
     knownLog = engine instanceof KnownLog known ? List.of(known) : List.of();
+    hasOpenedSharedLog = !engine.needsMajority();
     rebuild.begins(engine);
     consensus = new ObservedConsensus(engine, this, cluster);
     return consensus;

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.simulator.cluster;
 
+import io.cairn.kernel.cluster.ClusterDescription;
+import io.cairn.kernel.cluster.Membership;
 import io.cairn.member.InitialCluster;
 import io.cairn.simulator.environment.SimulatedNetwork;
 import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
+import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Member;
 import java.util.Collection;
 import java.util.List;
@@ -89,6 +92,28 @@ final class SimulatedRejoin {
 
   private String nameOf(long id) {
     return "m" + SimulatedNetwork.numberOf(cluster.urlOf(id));
+  }
+
+  /**
+   * Makes this member appear unstarted in a peer's description. A shared log can commit a member's
+   * attributes before its first start is recorded. A real member then takes a new id without asking
+   * its peers. A simulated one keeps its id, which they would refuse.
+   */
+  Bytes hideAttributes(Bytes description) {
+    ClusterDescription found = ClusterDescription.decode(description);
+    Membership known = found.membership();
+    List<Member> members =
+        known.members().stream()
+            .map(each ->
+                each.id() == member.id()
+                    ? new Member(each.id(), "", each.peerUrls(), List.of(), each.learner())
+                    : each)
+            .toList();
+    Membership edited =
+        new Membership(
+            members, known.removed(), known.clusterVersion(), "", List.of(), known.level());
+    return new ClusterDescription(found.clusterId(), found.memberId(), edited, found.joinMode())
+        .encode();
   }
 
   /** Repeats a start that has found no peer with the expected member list. */

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +81,7 @@ public final class NetworkEnd extends PeerEndpoint implements MemberNetwork {
   private final Set<Long> refusedBy = new TreeSet<>();
   private final Set<Long> ignoredRefusals = new TreeSet<>();
   private @Nullable Bytes earlyDescription;
+  private UnaryOperator<Bytes> descriptionFilter = UnaryOperator.identity();
 
   /** The number of the machine, which selects the links. */
   long host;
@@ -489,7 +491,12 @@ public final class NetworkEnd extends PeerEndpoint implements MemberNetwork {
 
   @Override
   public CompletionStage<Bytes> ask(String url, long timeoutNanos) {
-    return call(url, timeoutNanos, NetworkEnd::describeCluster);
+    return call(url, timeoutNanos, NetworkEnd::describeCluster).thenApply(descriptionFilter);
+  }
+
+  /** Passes the descriptions that this process asks for through {@code filter}. */
+  public void filterDescriptions(UnaryOperator<Bytes> filter) {
+    descriptionFilter = filter;
   }
 
   private CompletionStage<Bytes> describeCluster() {
