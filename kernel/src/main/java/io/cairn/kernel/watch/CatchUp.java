@@ -145,10 +145,10 @@ final class CatchUp {
 
   /**
    * Whether the unconsumed batches exceed the memory limit. A single batch is allowed regardless of
-   * its size.
+   * its size, while no other read waits.
    */
   private boolean isOverBound() {
-    return heldBytes > bytesMax && held.size() > 1;
+    return heldBytes > bytesMax && held.size() + waiting.size() > 1;
   }
 
   /** The bytes of events that have been read but not yet consumed by their streams. */
@@ -172,6 +172,10 @@ final class CatchUp {
   private void turn() {
     Reading wanted;
     synchronized (lock) {
+      if (isOverBound()) {
+        eviction = scheduler.after(TAKEN_WITHIN_NANOS, lane, this::evict);
+        return;
+      }
       Map.Entry<Watcher, Reading> first = waiting.pollFirstEntry();
       if (first == null) {
         reading = false;
@@ -188,11 +192,7 @@ final class CatchUp {
       watcher.stream.end(report(damage));
     }
     synchronized (lock) {
-      if (isOverBound()) {
-        eviction = scheduler.after(TAKEN_WITHIN_NANOS, lane, this::evict);
-        return;
-      }
-      reading = !waiting.isEmpty();
+      reading = !waiting.isEmpty() || isOverBound();
       if (!reading) {
         return;
       }

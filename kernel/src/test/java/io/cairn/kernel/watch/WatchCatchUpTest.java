@@ -247,6 +247,26 @@ final class WatchCatchUpTest {
   }
 
   @Test
+  void batchAboveTheLimitStaysOnlyWhileNoOtherReadWaits() {
+    int size = 1_200_000;
+    world.putNow("a", "x".repeat(size));
+    world.forget();
+    client.stream.create(everything(2));
+    assertThat(client.takeAll()).hasSize(1);
+    world.time.passMicros(2 * TAKEN_WITHIN_MICROS);
+    assertThat(world.watch.stats().heldBytes()).isGreaterThan(size);
+
+    WatchClient another = world.client();
+    another.stream.create(everything(2));
+    assertThat(another.takeAll()).hasSize(1);
+    world.time.run();
+
+    assertThat(world.watch.stats().heldBytes()).isLessThan(2L * size);
+    world.time.passMicros(TAKEN_WITHIN_MICROS);
+    assertThat(another.takeAll()).anyMatch(line -> line.contains("@2"));
+  }
+
+  @Test
   void streamsThatTakeInTurnAreReadForOnce() {
     world.putNow("a", "x".repeat(100_000));
     world.forget();
