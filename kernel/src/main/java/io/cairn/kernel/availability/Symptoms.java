@@ -111,9 +111,10 @@ final class Symptoms {
     // An election among the others briefly slows them, which is no reason to take clients back.
     boolean hasAlternative = peers.servingTicks() >= PROMPT || before.divertsRequests();
     boolean makesNoProgress = Math.max(idle.waited(), unrenewableTicks) >= ELECTION;
-    boolean isBlocked = read.lag.waited() >= ELECTION && makesNoProgress;
     // Clients leave while the member still serves from memory, so that none loses a write.
     boolean isDiskLate = disk.ticks() >= LASTING / 2;
+    // Behind a late disk, the leader's flow control may still let entries trickle in.
+    boolean isBlocked = read.lag.waited() >= ELECTION && (makesNoProgress || isDiskLate);
     long ticksBehindPeer = Math.min(read.lag.ticks(), peers.servingTicks());
     boolean lags = ticksBehindPeer > (before.divertsRequests() ? PROMPT : LASTING);
     boolean renewsPromptly = unrenewableTicks <= PROMPT;
