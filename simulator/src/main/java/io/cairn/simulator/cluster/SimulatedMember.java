@@ -112,6 +112,11 @@ public final class SimulatedMember {
     return isNew;
   }
 
+  /** Whether the member was added to the cluster, and has yet to learn its id from a peer. */
+  public boolean needsPeerToJoin() {
+    return isNew && !cluster.founders().contains(id);
+  }
+
   String url() {
     return cluster.urlOf(id);
   }

@@ -220,7 +220,11 @@ final class Repairs {
     int quorum = voting.size() / 2 + 1;
     int size = quorum + rng.below(voters.size() - quorum + 1);
     List<SimulatedMember> core = new ArrayList<>();
-    for (long voter : voters.subList(0, size)) {
+    for (long voter : voters) {
+      // On a shared log, most voters can be unstarted. Simulated ones cannot join without a peer.
+      if (core.size() >= size && !core.stream().allMatch(SimulatedMember::needsPeerToJoin)) {
+        break;
+      }
       SimulatedMember known = cluster.members().get(voter);
       core.add(known != null ? known : cluster.add(voter));
     }
