@@ -19,6 +19,9 @@ import java.util.TreeMap;
  * expiry before the last promised TTL has run out. An expiry appears in the log as a revoke command
  * tagged with the leader's term. The check uses true time rather than members' clocks, and allows
  * for clock drift.
+ *
+ * <p>A renewal does not wait for the log. If an ID is revoked and granted again, a leader that has
+ * not applied this yet renews the former lease, as etcd's does. The TTL in the response shows that.
  */
 @OnLane("owner")
 public final class LeaseCheck {
@@ -39,21 +42,27 @@ public final class LeaseCheck {
       byLease.computeIfAbsent(promise.lease(), _ -> new ArrayList<>()).add(promise);
     }
     Map<Long, LogEntry> granted = new TreeMap<>();
+    Map<Long, Long> ttls = new TreeMap<>();
+    // The TTL of the previous lease with an ID, or 0 unless it differs from the present one.
+    Map<Long, Long> formerTtls = new TreeMap<>();
     for (LogEntry entry : log) {
       if (entry.command() instanceof Command.LeaseGrant grant) {
-        granted.putIfAbsent(grant.id(), entry);
+        if (granted.putIfAbsent(grant.id(), entry) == null) {
+          Long former = ttls.put(grant.id(), grant.ttlSeconds());
+          formerTtls.put(grant.id(), former == null || former == grant.ttlSeconds() ? 0 : former);
+        }
       } else if (entry.command()
           instanceof Command.LeaseRevoke(long id, long decidedInTerm, long grantIndex)) {
         boolean expires = decidedInTerm != 0 && decidedInTerm == entry.term();
         LogEntry grant = granted.get(id);
         if (expires && grant != null && (grantIndex == 0 || grantIndex == grant.index())) {
           granted.remove(id);
-          checkExpiry(
-              entry,
-              grant.appliedNanos(),
-              byLease.getOrDefault(id, List.of()),
-              clockRateMax,
-              violations);
+          long formerTtl = formerTtls.getOrDefault(id, 0L);
+          List<LeasePromise> own =
+              byLease.getOrDefault(id, List.of()).stream()
+                  .filter(promise -> promise.grant() || promise.ttlSeconds() != formerTtl)
+                  .toList();
+          checkExpiry(entry, grant.appliedNanos(), own, clockRateMax, violations);
         } else if (decidedInTerm == 0) {
           granted.remove(id);
         }
