@@ -153,15 +153,19 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
 
   /** Suspends the machine: the process does not run, and its clock stands still. */
   public void sleepUntil(long nanos) {
-    clockBaseNanos = nanos();
+    // A task that waits for a sync has already read a later time, and the clock must not go back.
+    clockBaseNanos = clockAt(Math.min(nanos, queue.now() + queue.leadNanos()));
     clockSetAtNanos = Math.max(nanos, pausedUntilNanos);
     pauseUntil(nanos);
   }
 
   @Override
   public long nanos() {
-    return clockBaseNanos
-        + (long) (Math.max(0, queue.now() - clockSetAtNanos) * machine.clockRate());
+    return clockAt(queue.now());
+  }
+
+  private long clockAt(long trueNanos) {
+    return clockBaseNanos + (long) (Math.max(0, trueNanos - clockSetAtNanos) * machine.clockRate());
   }
 
   @Override
