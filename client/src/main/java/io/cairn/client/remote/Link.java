@@ -26,6 +26,7 @@ final class Link {
   private final ManagedChannel channel;
   private long receivedBytes;
   private boolean isProbed;
+  private long clusterId;
   private Traits traits = Traits.UNKNOWN;
 
   Link(Endpoint endpoint, ManagedChannel channel) {
@@ -47,6 +48,15 @@ final class Link {
 
   void learn(Traits known) {
     traits = known;
+  }
+
+  /** The cluster that responded to the last probe; 0 if that is unknown, as with etcd's proxy. */
+  long clusterId() {
+    return clusterId;
+  }
+
+  void setClusterId(long id) {
+    clusterId = id;
   }
 
   /** Whether the member owes the response to a probe. */

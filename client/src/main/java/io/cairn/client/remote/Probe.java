@@ -103,6 +103,9 @@ final class Probe {
                 login.replace(token);
               }
               try {
+                if (!response.bytes(1).isEmpty()) {
+                  link.setClusterId(response.header().clusterId());
+                }
                 onClose.accept(status);
               } catch (IllegalArgumentException malformed) {
                 verdict.accept(Status.UNIMPLEMENTED.withCause(malformed));

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Each check is a race in which the current link has a head start. Whenever a candidate fails or
  * stays silent, a new link to the next endpoint joins the race, and requests wait for the winner.
  * The current link is given up only when another has won, so a false suspicion costs little. A
- * learner that serves reads wins only if no voter does.
+ * learner that serves reads wins only if no voter does. A link of another cluster does not win
+ * ({@link ClusterChoice}).
  */
 @OnLane("cairn-client-io")
 final class Router {
@@ -35,10 +36,14 @@ final class Router {
   /** A name or a load balancer can stand for several members, of which only some are silent. */
   private static final int CANDIDATES_MIN = 3;
 
+  /** An endpoint of another cluster is asked again as seldom as one that has failed this often. */
+  private static final int REFUSED_FAILURES = 8;
+
   private final Connection connection;
   private final Dialer dialer;
   private final List<Endpoint> endpoints;
   private final long headStartNanos;
+  private final ClusterChoice cluster;
 
   private @Nullable Link current;
   private boolean isSuspected;
@@ -52,6 +57,7 @@ final class Router {
     this.connection = connection;
     this.dialer = dialer;
     this.endpoints = settings.endpoints();
+    this.cluster = new ClusterChoice(endpoints);
     this.headStartNanos =
         Math.min(HEAD_START_NANOS_MAX, settings.timeout().toNanos() / (endpoints.size() + 1));
   }
@@ -108,6 +114,11 @@ final class Router {
     private final Map<Endpoint, String> problems = new HashMap<>();
     private final Set<Endpoint> untrusted = new HashSet<>();
     private final List<Link> learners = new ArrayList<>();
+
+    /** Links that have passed a probe, but whose cluster the client has not chosen. */
+    private final List<Link> undecided = new ArrayList<>();
+
+    private final Loop.Timer decision = connection.loop().newTimer();
     private int candidates = endpoints.size();
 
     void start() {
@@ -160,6 +171,7 @@ final class Router {
           problem -> {
             note(endpoint, problem);
             again(failures, () -> dial(endpoint, failures + 1));
+            decideIfSettled();
           };
       dialer.resolve(
           endpoint,
@@ -195,15 +207,69 @@ final class Router {
                 if (!status.isOk()) {
                   report(link, status);
                   retry(link, status, failures);
-                } else if (link.traits().isLearner()
-                    && isSuspected
-                    && !(link == current && knowsOnlyLearners)) {
-                  reserve(link);
+                  decideIfSettled();
+                } else if (cluster.admits(link)) {
+                  qualify(link);
                 } else {
-                  win(link);
+                  compare(link);
                 }
               })
           .start(link != current);
+    }
+
+    private void qualify(Link link) {
+      if (link.traits().isLearner() && isSuspected && !(link == current && knowsOnlyLearners)) {
+        reserve(link);
+      } else {
+        win(link);
+      }
+    }
+
+    /** Gives all endpoints one head start to say which cluster they belong to. */
+    private void compare(Link link) {
+      isSuspected = true;
+      undecided.add(link);
+      if (undecided.size() == 1) {
+        decision.set(headStartNanos, this::decide);
+      }
+      decideIfSettled();
+      while (race == this && !undecided.isEmpty() && !untried.isEmpty()) {
+        widen();
+      }
+    }
+
+    private void decideIfSettled() {
+      if (!undecided.isEmpty() && cluster.isSettled(undecided, problems.keySet())) {
+        decide();
+      }
+    }
+
+    private void decide() {
+      decision.cancel();
+      List<Link> links = List.copyOf(undecided);
+      undecided.clear();
+      if (race != this) {
+        return;
+      }
+      cluster.choose(links);
+      for (Link link : links) {
+        if (!cluster.admits(link)) {
+          note(link.endpoint(), cluster.problem(link));
+          if (opened.remove(link)) {
+            link.channel().shutdownNow();
+            again(REFUSED_FAILURES, () -> dial(link.endpoint(), REFUSED_FAILURES));
+          }
+        }
+      }
+      if (!cluster.hasChosen()) {
+        connection.failWaiting(
+            new Failure(Failure.Kind.FINAL, new Reason.Internal(problem()), problem()));
+      }
+      for (Link link : links) {
+        if (race == this && cluster.admits(link)) {
+          qualify(link);
+        }
+      }
     }
 
     /** Gives the other candidates one more head start, in which a voter may win. */
@@ -284,11 +350,13 @@ final class Router {
     private void win(Link link) {
       race = null;
       headStart.cancel();
+      decision.cancel();
       opened.remove(link);
       opened.forEach(loser -> loser.channel().shutdownNow());
       if (current != null && current != link) {
         current.channel().shutdown(); // Writes in flight may still get their responses.
       }
+      undecided.forEach(other -> connection.log().warn(cluster.problem(other)));
       if (current == null) {
         problems.forEach((endpoint, problem) -> {
           if (!endpoint.equals(link.endpoint())) {
