@@ -108,7 +108,7 @@ class Cluster:
         with open(f"{self.directory}/pg/pg_hba.conf", "a") as rules:
             rules.write("host all all samenet trust\n")
         self.pg_ctl("start", "-l", "pg.log", "-o", f"-h {self.ip(CLIENT)} -p {DATABASE_PORT} -k ''")
-        self.options |= {"consensus": "postgres", "postgres-url": f"postgresql://postgres@{self.ip(CLIENT)}:{DATABASE_PORT}/postgres"}
+        self.options |= {"consensus": "postgres", "postgres-url": f"postgresql://postgres@{self.ip(CLIENT)}:{DATABASE_PORT}/postgres?sslmode=disable"}
 
     def close(self) -> None:
         for process in [*self.processes.values(), *self.hosts]:

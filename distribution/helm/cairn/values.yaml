@@ -32,7 +32,8 @@ consensus: raft # or postgres
 backend: rocksdb # or lmdb, sqlite
 
 postgres:
-  # For example postgresql://cairn@db.example.com/cairn?sslmode=require, without a password.
+  # For example postgresql://cairn@db.example.com/cairn, without a password. The server's certificate is verified.
+  # For a private CA, mount it with extraVolumes and extraVolumeMounts, and append ?sslrootcert=FILE.
   url: ""
   schema: cairn
   # An existing Secret with the key 'password'.

@@ -34,10 +34,10 @@ final class Connector {
       Database database, int hostIndex, Runnable beforeAttempt, Consumer<Socket> sockets)
       throws SQLException {
     DatabaseUrl.Host host = database.url().host(hostIndex);
-    Properties properties = properties(database, host);
     SQLException failure = null;
     for (InetAddress address : resolve(host)) {
       beforeAttempt.run();
+      Properties properties = properties(database, host, address);
       try {
         Connection opened =
             ScopedValue.where(TrackedSockets.OWNER, sockets)
@@ -56,7 +56,8 @@ final class Connector {
     throw Objects.requireNonNull(failure, "a resolved name has an address");
   }
 
-  private static Properties properties(Database database, DatabaseUrl.Host host) {
+  private static Properties properties(
+      Database database, DatabaseUrl.Host host, InetAddress address) {
     Properties properties = new Properties();
     properties.putAll(database.url().properties());
     properties.putIfAbsent(
@@ -67,7 +68,7 @@ final class Connector {
     // Disable named prepared statements, which a pooler in transaction mode would lose.
     properties.setProperty("prepareThreshold", "0");
     properties.setProperty("socketFactory", TrackedSockets.class.getName());
-    TlsSockets.configure(properties, database.url().files());
+    TlsSockets.configure(properties, database.url().files(), address);
     return properties;
   }
 

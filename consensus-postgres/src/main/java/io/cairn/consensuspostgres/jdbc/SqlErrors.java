@@ -4,6 +4,7 @@ package io.cairn.consensuspostgres.jdbc;
 import java.lang.reflect.InvocationTargetException;
 import java.sql.SQLException;
 import java.util.Objects;
+import javax.net.ssl.SSLHandshakeException;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.ServerErrorMessage;
 
@@ -28,7 +29,13 @@ final class SqlErrors {
     if (server == null && cause != null && cause.getMessage() != null) {
       text += " (" + cause.getMessage() + ")";
     }
+    boolean isUnverified =
+        cause instanceof SSLHandshakeException || text.contains("does not support SSL");
     return text.replaceAll("\\s+", " ").replaceFirst("\\.$", "")
+        + (isUnverified
+            ? "; set sslrootcert in --postgres-url to the server's CA, or sslmode=disable to"
+                + " connect without TLS"
+            : "")
         + advice(Objects.requireNonNullElse(error.getSQLState(), ""));
   }
 

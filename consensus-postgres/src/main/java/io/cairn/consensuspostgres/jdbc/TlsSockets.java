@@ -4,6 +4,7 @@ package io.cairn.consensuspostgres.jdbc;
 import io.cairn.spi.tls.TlsProvider;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.security.cert.PKIXBuilderParameters;
 import java.security.cert.TrustAnchor;
 import java.security.cert.X509Certificate;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -76,8 +78,8 @@ public final class TlsSockets extends WrappedFactory {
     }
   }
 
-  /** Selects this factory, and adds the files that libpq uses by default. */
-  static void configure(Properties parameters, LibpqFiles files) {
+  /** Selects this factory, and adds the defaults for a server at {@code address}. */
+  static void configure(Properties parameters, LibpqFiles files, InetAddress address) {
     BiConsumer<String, String> addDefault =
         (name, file) ->
             files.findTlsFile(file).ifPresent(path -> parameters.putIfAbsent(name, path));
@@ -86,6 +88,13 @@ public final class TlsSockets extends WrappedFactory {
     addDefault.accept("sslcert", "postgresql.crt");
     addDefault.accept("sslkey", "postgresql.pk8"); // This is the driver's default.
     addDefault.accept("sslkey", "postgresql.key");
+    // libpq's default, 'prefer', gives the password to whoever responds at the address.
+    if (!parameters.containsKey("sslmode") && !address.isLoopbackAddress()) {
+      parameters.setProperty("sslmode", "verify-full");
+      if (!parameters.containsKey("sslfactory") && !parameters.containsKey("sslcrl")) {
+        parameters.putIfAbsent("sslrootcert", SYSTEM);
+      }
+    }
     parameters.putIfAbsent("sslfactory", TlsSockets.class.getName());
     // As in libpq, a root certificate turns on verification.
     String root = parameters.getProperty("sslrootcert");
@@ -137,8 +146,14 @@ public final class TlsSockets extends WrappedFactory {
     try (InputStream in = Files.newInputStream(Path.of(root))) {
       Set<TrustAnchor> cas =
           x509.generateCertificates(in).stream()
-              .map(ca -> new TrustAnchor((X509Certificate) ca, null))
+              .map(X509Certificate.class::cast)
+              // Unlike libpq, the JDK does not check the validity of a root.
+              .filter(ca -> ca.getNotAfter().toInstant().isAfter(Instant.now()))
+              .map(ca -> new TrustAnchor(ca, null))
               .collect(Collectors.toSet());
+      if (cas.isEmpty()) {
+        throw new IOException("it has no certificate that is still valid");
+      }
       rules = new PKIXBuilderParameters(cas, null);
     } catch (IOException | GeneralSecurityException e) {
       throw new IOException("cannot read CAs from sslrootcert '" + root + "': " + e, e);
