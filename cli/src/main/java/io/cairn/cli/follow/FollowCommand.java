@@ -13,6 +13,7 @@ import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.store.Member;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -128,12 +129,18 @@ public final class FollowCommand implements Command {
         Members members = new Members(source, retries)) {
       Census census = retries.attempts(3, members::count);
       Plan plan = Plan.of(census, from.urls(), to.urls().stream().map(to::endpoint).toList());
-      plan.write(directory);
+      plan.write(directory, InetAddress::getByName);
       plan.members()
           .forEach(member ->
               out.printf(
                   "%s: clients at %s, peers at %s%n",
                   directory.resolve(member.name()), member.client(), member.peer()));
+      if (plan.members().stream()
+          .anyMatch(member -> member.client().isSecure() && !member.peer().isSecure())) {
+        out.println(
+            "The members' own traffic is unencrypted, as in the source; change it to TLS after the"
+                + " switch.");
+      }
       census.members().stream()
           .filter(Member::learner)
           .forEach(learner ->

@@ -5,11 +5,15 @@ import io.cairn.client.remote.Endpoint;
 import io.cairn.operations.ToolException;
 import io.cairn.spi.store.Member;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -27,6 +31,11 @@ record Plan(List<Successor> members) {
   private static final Pattern PLAIN_NAME = Pattern.compile("\\w[\\w.@-]*");
 
   record Successor(String name, Endpoint client, Endpoint peer) {}
+
+  /** Looks up the address of a host name. */
+  interface Resolver {
+    InetAddress resolve(String host) throws UnknownHostException;
+  }
 
   /**
    * Gives each voter the URL in {@code to} that has its host, or else the one at the position of
@@ -106,7 +115,13 @@ record Plan(List<Successor> members) {
   }
 
   /** Creates {@code directory}, with a directory for each member. */
-  void write(Path directory) throws IOException {
+  void write(Path directory, Resolver resolver) throws IOException, ToolException {
+    Map<Endpoint, Endpoint> listeners = new HashMap<>();
+    for (Successor member : members) {
+      for (Endpoint url : List.of(member.client(), member.peer())) {
+        listeners.put(url, listener(url, resolver));
+      }
+    }
     String cluster =
         members.stream()
             .map(member -> member.name() + "=" + member.peer())
@@ -122,7 +137,7 @@ record Plan(List<Successor> members) {
           ETCD_INITIAL_ADVERTISE_PEER_URLS=%s
           ETCD_LISTEN_PEER_URLS=%s
           """
-              .formatted(member.name(), cluster, member.peer(), listener(member.peer())));
+              .formatted(member.name(), cluster, member.peer(), listeners.get(member.peer())));
       Files.writeString(
           own.resolve("private"),
           """
@@ -132,7 +147,7 @@ record Plan(List<Successor> members) {
           ETCD_LISTEN_METRICS_URLS=
           ETCD_AUTO_COMPACTION_RETENTION=0
           """
-              .formatted(member.client(), listener(member.client())));
+              .formatted(member.client(), listeners.get(member.client())));
       Files.writeString(
           own.resolve("restore"),
           """
@@ -143,11 +158,32 @@ record Plan(List<Successor> members) {
     }
   }
 
-  /** A member cannot listen on a host name. */
-  private static Endpoint listener(Endpoint url) {
-    return url.host().matches("localhost|[\\d.]+|\\[.*")
-        ? url
-        : new Endpoint("0.0.0.0", url.port(), url.isSecure());
+  /** A member cannot listen on a host name, and all addresses may be more than the source has. */
+  private Endpoint listener(Endpoint url, Resolver resolver) throws ToolException {
+    if (url.host().matches("localhost|[\\d.]+|\\[.*")) {
+      return url;
+    }
+    String remedy =
+        "; write the plan on a machine that knows the address at which the others reach it";
+    InetAddress address;
+    try {
+      address = resolver.resolve(url.host());
+    } catch (UnknownHostException e) {
+      throw new ToolException(
+          "cannot resolve '" + url.host() + "', on whose address a member must listen" + remedy, e);
+    }
+    // Debian gives a machine's own name a loopback address.
+    if (address.isLoopbackAddress()
+        && members.stream().map(member -> member.peer().host()).distinct().count() > 1) {
+      throw new ToolException(
+          "'"
+              + url.host()
+              + "' has a loopback address here, on which a member cannot listen for the others"
+              + remedy);
+    }
+    String literal = address.getHostAddress();
+    return new Endpoint(
+        literal.contains(":") ? "[" + literal + "]" : literal, url.port(), url.isSecure());
   }
 
   private static List<Endpoint> endpoints(Member member) {

@@ -7,9 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cairn.client.remote.Endpoint;
 import io.cairn.operations.ToolException;
 import io.cairn.spi.store.Member;
+import java.net.InetAddress;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class PlanTest {
   private static final List<String> FROM = List.of("b:2379", "a:2379");
@@ -44,6 +47,29 @@ final class PlanTest {
     assertThatThrownBy(() -> Plan.of(source, FROM, List.of()))
         .isInstanceOf(ToolException.class)
         .hasMessageContaining("../a");
+  }
+
+  @Test
+  void memberListensOnlyOnTheAddressOfItsName(@TempDir Path directory) throws Exception {
+    Plan plan =
+        Plan.of(
+            SOURCE,
+            FROM,
+            List.of(Endpoint.parse("a:12379", false), Endpoint.parse("b:12379", false)));
+
+    assertThatThrownBy(
+            () -> plan.write(directory.resolve("plan"), _ -> InetAddress.getLoopbackAddress()))
+        .hasMessageContaining("loopback");
+    plan.write(
+        directory.resolve("plan"),
+        host -> InetAddress.ofLiteral(host.equals("a") ? "192.0.2.1" : "192.0.2.2"));
+
+    assertThat(directory.resolve("plan/a/member"))
+        .content()
+        .contains("LISTEN_PEER_URLS=https://192.0.2.1:12380");
+    assertThat(directory.resolve("plan/b/private"))
+        .content()
+        .contains("LISTEN_CLIENT_URLS=http://192.0.2.2:12379");
   }
 
   private static List<String> peers(String... to) throws ToolException {
