@@ -101,6 +101,10 @@ final class ContainerIT {
     assertThat(
             run(image.service(volume, "/bitnami/etcd", withUsers, "etcd", "--version")).exitCode())
         .isZero();
+    assertThat(run(image.service(volume, "/bitnami/etcd", variables.subList(1, 4))).lines())
+        .singleElement()
+        .asString()
+        .contains("ALLOW_NONE_AUTHENTICATION=yes");
     variables.set(0, "ALLOW_NONE_AUTHENTICATION=");
     assertThat(run(image.service(volume, "/bitnami/etcd", variables)).exitCode()).isOne();
     variables.set(0, "ETCD_ROOT_PASSWORD=");

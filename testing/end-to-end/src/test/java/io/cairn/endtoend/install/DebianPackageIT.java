@@ -47,8 +47,8 @@ final class DebianPackageIT {
             "release: " + Release.current().name(),
             "the unit is valid",
             "its server answers: hello",
-            "policy 0: daemon-reload try-restart stop disable",
-            "policy 101: daemon-reload disable",
+            "policy 0: daemon-reload try-restart stop",
+            "policy 101: daemon-reload",
             "upgraded options: root 640",
             "the data in '/var/lib/cairn' and the user 'cairn' were kept; remove them if they"
                 + " are no longer needed",

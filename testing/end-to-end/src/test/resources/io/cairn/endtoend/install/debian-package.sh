@@ -70,7 +70,13 @@ END
   rm -r /run/systemd/system
   echo "upgraded options: $(stat -c "%U %a" /etc/default/cairn)"
 
+  link=/etc/systemd/system/multi-user.target.wants/cairn.service
+  mkdir -p "${link%/*}"
+  ln -s "$unit" "$link"
+  /var/lib/dpkg/info/cairn.postrm purge
+  [ -L "$link" ]
   dpkg --purge cairn
+  [ ! -L "$link" ]
   echo "left: $(ls -d /etc/default/cairn /usr/bin/cairn* /usr/lib/cairn \
     /usr/lib/systemd/system/cairn.service /usr/share/doc/cairn /var/lib/cairn 2>/dev/null)"
 ' sh "$port"
