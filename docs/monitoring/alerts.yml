@@ -128,8 +128,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} refuses puts below {{ $labels.prefix }}, which fills its {{ $labels.limit }}"
-          action: Stop the client that writes there, delete its keys, and compact. Writes then resume.
+          summary: "{{ $labels.instance }} refuses puts below a prefix that fills its {{ $labels.limit }}"
+          action: The log names the prefix. Stop the client that writes there, delete its keys, and compact. Writes then resume.
 
       - alert: CairnIndexNearlyFull
         expr: cairn_index_bytes / cairn_index_limit_bytes > 0.9

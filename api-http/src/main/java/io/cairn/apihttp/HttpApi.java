@@ -27,6 +27,8 @@ import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.metrics.MetricRegistry;
 import io.cairn.spi.plugin.PluginRegistry;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.Member;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.tls.ListenAddress;
 import io.netty.channel.Channel;
@@ -38,6 +40,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the store over HTTP/1.1 and HTTP/2, on the addresses of the gRPC transport. */
@@ -49,6 +52,9 @@ public final class HttpApi implements HttpFrontend {
   private final PluginRegistry plugins;
   private final MetricsEndpoint metrics;
   private final JsonRenderer texts;
+
+  // The last known members. Any event loop replaces and reads the list.
+  private volatile List<Member> members = List.of();
 
   /** Creates the API for a store that runs without plugins. */
   @Inject
@@ -98,11 +104,28 @@ public final class HttpApi implements HttpFrontend {
             new DeferredExchange(startup, response, () -> store.begin(request, response));
     return new Routed(
         new HttpRouter(
-            new OriginPolicy(settings.origins(), settings.hosts()),
+            new OriginPolicy(settings.origins(), settings.hosts(), () -> memberUrls(startup)),
             log,
             List.of(
                 monitoring(startup),
                 uri -> startup.services() == null ? deferred : afterStart.find(uri))));
+  }
+
+  private List<String> memberUrls(Startup startup) {
+    GatewayServices services = startup.services();
+    if (services != null) {
+      // A member responds to this at once, from its own state.
+      var _ =
+          services
+              .store()
+              .cluster()
+              .list(Caller.LOCAL, false)
+              .thenAccept(list -> members = list.members());
+    }
+    return Stream.concat(
+            settings.advertisedUrls().stream(),
+            members.stream().flatMap(member -> member.clientUrls().stream()))
+        .toList();
   }
 
   /**

@@ -49,8 +49,16 @@ public final class HttpPlugin implements ExtensionPlugin {
             "URLs to listen on for metrics and health checks only."),
         Option.of("enable-grpc-gateway", BOOL, "true", "Serve the JSON gateway at /v3/."),
         Option.of("enable-console", BOOL, "true", "Serve the console at /console."),
-        Option.of("cors", WORDS, "*", "Origins that may make cross-origin (CORS) requests."),
-        Option.of("host-whitelist", WORDS, "*", "Host names that HTTP requests may use."));
+        Option.of(
+            "cors",
+            WORDS,
+            "",
+            "Origins whose web pages may use the store, besides the members' own."),
+        Option.of(
+            "host-whitelist",
+            WORDS,
+            "",
+            "Host names that HTTP requests without TLS may use, besides the members' own."));
   }
 
   @Override
@@ -75,6 +83,9 @@ public final class HttpPlugin implements ExtensionPlugin {
     return new HttpSettings(
         Set.copyOf(settings.words("cors")),
         Set.copyOf(settings.words("host-whitelist")),
+        settings.isDeclared("advertise-client-urls")
+            ? settings.words("advertise-client-urls")
+            : List.of(),
         settings.isTrue("enable-grpc-gateway"),
         settings.isTrue("enable-console"),
         settings.addresses("listen-client-http-urls"),

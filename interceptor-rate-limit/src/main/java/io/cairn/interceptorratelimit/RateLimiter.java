@@ -16,9 +16,7 @@ import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.store.Refusal;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.SequencedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -48,8 +46,9 @@ final class RateLimiter implements AsyncInterceptor, MetricSource {
   private final Scheduler scheduler;
   private final LazyLane lane;
   private final EventLog log;
-  private final Limit standard;
-  private final Map<String, Limit> overrides = new TreeMap<>();
+  private final LongAdder allowed = new LongAdder();
+  private final LongAdder delayed = new LongAdder();
+  private final LongAdder refused = new LongAdder();
 
   // This object's lock guards the map, which is in order of access.
   private final SequencedMap<String, Long> fullAtNanos = new LinkedHashMap<>(16, 0.75f, true);
@@ -63,9 +62,8 @@ final class RateLimiter implements AsyncInterceptor, MetricSource {
     this.scheduler = scheduler;
     this.lane = new LazyLane(scheduler, "rate-limit");
     this.log = log;
-    this.standard = new Limit(limits.rate());
+
     this.warnedNanos = new AtomicLong(time.nanos() - WARNING_NANOS);
-    limits.overrides().forEach((name, rate) -> overrides.put(name, new Limit(rate)));
   }
 
   /** The limiter runs early, so that a flood does not reach more expensive interceptors. */
@@ -82,26 +80,26 @@ final class RateLimiter implements AsyncInterceptor, MetricSource {
   @Override
   public CompletionStage<?> checkAsync(Request request, Executor workers) {
     String client = nameOf(request.requester());
-    Limit limit = overrides.getOrDefault(client, standard);
-    if (limit.rate == 0 || request.requester().isLocal()) {
+    long rate = limits.overrides().getOrDefault(client, limits.rate());
+    if (rate == 0 || request.requester().isLocal()) {
       return ALLOWED;
     }
     int cost = Math.max(request.puts().size() + request.deletes().size(), request.reads().size());
-    long waitNanos = reserve(client, limit.rate, Math.max(1, cost));
+    long waitNanos = reserve(client, rate, Math.max(1, cost));
     if (waitNanos <= 0) {
-      limit.allowed.increment();
+      allowed.increment();
       return ALLOWED;
     }
-    warn(client, limit.rate);
+    warn(client, rate);
     CompletableFuture<Boolean> decision = new CompletableFuture<>();
     if (waitNanos <= limits.waitNanos()) {
-      limit.delayed.increment();
+      delayed.increment();
       after(waitNanos, () -> decision.complete(true));
     } else {
-      limit.refused.increment();
-      String message = "'" + client + "' exceeds its rate limit of " + limit.rate + " per second";
+      refused.increment();
+      String message = "'" + client + "' exceeds its rate limit of " + rate + " per second";
       after(
-          refusalDelayNanos(limit.refused.sum()),
+          refusalDelayNanos(refused.sum()),
           () -> decision.completeExceptionally(Refusal.RESOURCE_EXHAUSTED.because(message)));
     }
     return decision;
@@ -110,12 +108,10 @@ final class RateLimiter implements AsyncInterceptor, MetricSource {
   @Override
   public void collect(MetricSink sink) {
     MetricSink.Values requests =
-        sink.counter(
-            "cairn_rate_limit_requests_total",
-            "Requests under a rate limit, by outcome. The override is empty for the default"
-                + " limit.");
-    standard.collect("", requests);
-    overrides.forEach((name, limit) -> limit.collect(name, requests));
+        sink.counter("cairn_rate_limit_requests_total", "Requests under a rate limit, by outcome.");
+    requests.add(allowed.sum(), "outcome", "allowed");
+    requests.add(delayed.sum(), "outcome", "delayed");
+    requests.add(refused.sum(), "outcome", "refused");
   }
 
   /**
@@ -174,18 +170,5 @@ final class RateLimiter implements AsyncInterceptor, MetricSource {
     }
     int port = requester.address().lastIndexOf(':');
     return port < 0 ? requester.address() : requester.address().substring(0, port);
-  }
-
-  /** A configured rate, and the outcomes of the requests under it. */
-  private record Limit(long rate, LongAdder allowed, LongAdder delayed, LongAdder refused) {
-    Limit(long rate) {
-      this(rate, new LongAdder(), new LongAdder(), new LongAdder());
-    }
-
-    void collect(String name, MetricSink.Values requests) {
-      requests.add(allowed.sum(), "override", name, "outcome", "allowed");
-      requests.add(delayed.sum(), "override", name, "outcome", "delayed");
-      requests.add(refused.sum(), "override", name, "outcome", "refused");
-    }
   }
 }

@@ -47,11 +47,6 @@ public interface MemberHost {
     return true;
   }
 
-  /** Whether the start fails if authentication is disabled in spite of the initial users. */
-  default boolean requiresAuthentication() {
-    return false;
-  }
-
   /** The clients' memory, if the kernel shares the heap with it. */
   default Optional<ClientMemory> clientMemory() {
     return Optional.empty();

@@ -260,7 +260,7 @@ public final class MemberRun implements AutoCloseable {
   }
 
   private StartResult serving(Kernel kernel, boolean mayClose) {
-    if (host.requiresAuthentication() && !kernel.auth().isEnabled()) {
+    if (host.initialUsers().isPresent() && !kernel.auth().isEnabled()) {
       throw new StartRefusal(
           "the store is open, although users are configured. "
               + (mayClose

@@ -212,7 +212,7 @@ public final class Main {
             default ->
                 config.rotation().isPresent()
                     ? openRotating(Path.of(output), config.rotation().get())
-                    : new FileOutputStream(output, true);
+                    : RotatingFile.append(Path.of(output));
           });
     }
     return new JsonEventLog(

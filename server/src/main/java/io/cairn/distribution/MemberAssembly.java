@@ -363,11 +363,6 @@ final class MemberAssembly {
     }
 
     @Override
-    public boolean requiresAuthentication() {
-      return config.get(InitialUsers.REQUIRES_AUTHENTICATION);
-    }
-
-    @Override
     public Optional<ClientMemory> clientMemory() {
       return parts.find(ClientMemory.class);
     }

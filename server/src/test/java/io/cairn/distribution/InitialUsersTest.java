@@ -12,6 +12,7 @@ import io.cairn.spi.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -49,6 +50,14 @@ final class InitialUsersTest {
   }
 
   @Test
+  void logFileIsForItsOwnerAlone() throws Exception {
+    start().close();
+
+    assertThat(Files.getPosixFilePermissions(directory.resolve("log")))
+        .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+  }
+
+  @Test
   void colourCodeIsReportedWithItsLine() throws IOException {
     Files.writeString(
         directory.resolve("users.yaml"), "users:\n  root:\n    no-password: \033[95mtrue\n");
@@ -76,16 +85,14 @@ final class InitialUsersTest {
   }
 
   @Test
-  void openStoreIsRefusedWithARootPasswordOrWithUsersForARestore() throws StartException {
+  void openStoreIsRefusedWithARootPasswordOrWithAUsersFile() throws StartException {
     try (EmbeddedServer server = startWithoutFile()) {
       execute(server, new AuthRequest.RoleAdd("root"));
     }
     assertThatThrownBy(() -> startWithoutFile("--root-password=secret").close())
         .isInstanceOf(StartException.class)
         .hasMessageContaining("the store is open");
-    assertThatThrownBy(() -> start("--initial-restore=" + directory.resolve("backup.db")).close())
-        .hasMessageContaining("the store is open");
-    start().close();
+    assertThatThrownBy(() -> start().close()).hasMessageContaining("the store is open");
 
     try (EmbeddedServer server = startWithoutFile()) {
       execute(server, new AuthRequest.UserAdd("root", "secret", false));

@@ -31,6 +31,18 @@ final class TlsResolver {
   private static final List<String> CLIENT_URLS =
       List.of("listen-client-urls", "listen-client-http-urls", "listen-metrics-urls");
 
+  /** The options that restrict who may connect. */
+  private static final List<String> CLIENT_DEMANDS =
+      List.of(
+          "client-cert-auth",
+          "client-cert-allowed-cn",
+          "client-cert-allowed-hostname",
+          "client-crl-file",
+          "trusted-ca-file");
+
+  private static final List<String> PEER_DEMANDS =
+      List.of("peer-client-cert-auth", "peer-cert-allowed-cn", "peer-cert-allowed-hostname");
+
   private final Settings values;
 
   TlsResolver(Settings values) {
@@ -44,6 +56,9 @@ final class TlsResolver {
       checks.add(() -> checkCertificate(option, ""));
     }
     checks.add(() -> checkCertificate("listen-peer-urls", "peer-"));
+    checks.add(() -> checkDemands(CLIENT_DEMANDS, "trusted-ca-file", CLIENT_URLS.subList(0, 2)));
+    checks.add(
+        () -> checkDemands(PEER_DEMANDS, "peer-trusted-ca-file", List.of("listen-peer-urls")));
     List<String> errors = new ArrayList<>();
     for (Runnable check : checks) {
       try {
@@ -59,6 +74,28 @@ final class TlsResolver {
 
   TlsOptions resolve() {
     return new TlsOptions(clients(), peers(), protocols());
+  }
+
+  /**
+   * Refuses a restriction that would keep nobody out. etcd ignores it without TLS, and without a CA
+   * file it admits the customers of every CA that the system trusts.
+   */
+  private void checkDemands(List<String> demands, String caOption, List<String> urlOptions) {
+    for (String demand : demands) {
+      if (values.text(demand).isEmpty() || values.text(demand).equals("false")) {
+        continue;
+      }
+      if (values.isDeclared(urlOptions.getFirst()) && !hasTls(urlOptions)) {
+        throw new IllegalArgumentException(
+            "--%s has no effect without TLS; use an https URL in --%s, or remove the option"
+                .formatted(demand, urlOptions.getFirst()));
+      }
+      if (values.path(caOption).isEmpty()) {
+        throw new IllegalArgumentException(
+            "--%s needs --%s; set it to the file of the CAs whose certificates may connect"
+                .formatted(demand, caOption));
+      }
+    }
   }
 
   private Protocols protocols() {

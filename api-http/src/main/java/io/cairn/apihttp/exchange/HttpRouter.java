@@ -66,10 +66,11 @@ public final class HttpRouter {
    * @throws ApiError.Failure if it is refused
    */
   public Exchange begin(HttpRequest request, HttpResponder response) {
+    QueryStringDecoder uri = new QueryStringDecoder(request.uri());
     if (origins != null) {
       // Skip the host check with TLS, because the browser has already verified the host name
       // against the certificate.
-      if (!origins.allowsHost(request) && !response.isEncrypted()) {
+      if (!response.isEncrypted() && !origins.allowsHost(request, uri.rawPath())) {
         refuseHost(OriginPolicy.hostOf(request), response);
         return Exchange.IGNORES_BODY;
       }
@@ -82,7 +83,6 @@ public final class HttpRouter {
         return Exchange.IGNORES_BODY;
       }
     }
-    QueryStringDecoder uri = new QueryStringDecoder(request.uri());
     if (!isDecodable(uri)) {
       throw new ApiError.Failure(ApiError.malformed("invalid URL escape"));
     }

@@ -6,33 +6,48 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
+import io.netty.util.NetUtil;
+import java.util.List;
+import java.util.Locale;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
- * Decides which web pages may use the store, according to {@code --cors} and {@code
- * --host-whitelist}.
+ * Decides which web pages may use the store: those of the members, and those that {@code --cors}
+ * lists.
  *
  * <p>CORS headers are not sufficient, because they only prevent a web page from reading the
  * response. A browser sends no preflight request before it posts a form or opens a WebSocket, so
- * the server must check the origin itself. As in etcd, there are no restrictions if neither option
- * is set.
+ * the server must check the origin itself. A page can also make its own host name resolve to the
+ * member (DNS rebinding), so the server must check that name too.
  */
 public final class OriginPolicy {
   private static final String ANY = "*";
 
+  /** The paths at which a GET can return keys, or the console that asks for them. */
+  private static final Pattern DATA_PATH = Pattern.compile("/(kv|console|plugins)\\b");
+
   private final Set<String> origins;
   private final Set<String> hosts;
+  private final Supplier<List<String>> memberUrls;
   private final boolean isOpen;
 
-  public OriginPolicy(Set<String> origins, Set<String> hosts) {
+  /** Creates the policy. {@code memberUrls} supplies the client URLs that the members advertise. */
+  public OriginPolicy(Set<String> origins, Set<String> hosts, Supplier<List<String>> memberUrls) {
     this.origins = origins;
     this.hosts = hosts;
-    this.isOpen = origins.contains(ANY) && hosts.contains(ANY);
+    this.memberUrls = memberUrls;
+    this.isOpen = origins.contains(ANY) && (hosts.isEmpty() || hosts.contains(ANY));
   }
 
   /** The host that the client asked for, without a port. */
   static String hostOf(HttpRequest request) {
-    String host = request.headers().get(HttpHeaderNames.HOST, "");
+    return hostOf(request.headers().get(HttpHeaderNames.HOST, ""));
+  }
+
+  private static String hostOf(String url) {
+    String host = url.contains("://") ? url.substring(url.indexOf("://") + 3) : url;
     if (host.startsWith("[")) {
       int end = host.indexOf(']');
       return end < 0 ? host : host.substring(1, end);
@@ -41,26 +56,34 @@ public final class OriginPolicy {
     return port < 0 ? host : host.substring(0, port);
   }
 
-  boolean allowsHost(HttpRequest request) {
-    return hosts.contains(ANY) || hosts.contains(hostOf(request));
+  /**
+   * Whether a request without TLS may use its host name. A browser sends {@code Origin} with every
+   * request but a GET or HEAD. Without a list of hosts, other requests may use any name, so that
+   * etcd's clients and probes need no option.
+   */
+  boolean allowsHost(HttpRequest request, String path) {
+    boolean onlyReads =
+        request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD);
+    boolean mayServePage =
+        request.headers().contains(HttpHeaderNames.ORIGIN)
+            || (onlyReads && DATA_PATH.matcher(path).lookingAt());
+    return (hosts.isEmpty() && !mayServePage) || isOwnHost(hostOf(request));
   }
 
-  /**
-   * Whether the origin of {@code request} is allowed to make the request. A request without an
-   * {@code Origin} header is always allowed.
-   */
+  private boolean isOwnHost(String host) {
+    return host.isEmpty()
+        || host.equalsIgnoreCase("localhost")
+        || NetUtil.isValidIpV4Address(host)
+        || NetUtil.isValidIpV6Address(host)
+        || hosts.contains(ANY)
+        || hosts.stream().anyMatch(host::equalsIgnoreCase)
+        || memberUrls.get().stream().anyMatch(url -> hostOf(url).equalsIgnoreCase(host));
+  }
+
+  /** Whether {@code request} comes from no page, or from one that may use the store. */
   boolean allowsOrigin(HttpRequest request) {
-    HttpHeaders headers = request.headers();
-    String origin = headers.get(HttpHeaderNames.ORIGIN);
-    if (isOpen || origin == null || isListed(origin)) {
-      return true;
-    }
-    // Cross-origin reads are safe. The response has no Access-Control-Allow-Origin header, so the
-    // browser does not let the web page read the response.
-    boolean onlyReads =
-        (request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD))
-            && !headers.contains(HttpHeaderNames.UPGRADE);
-    return onlyReads || isSameOrigin(origin, headers);
+    String origin = request.headers().get(HttpHeaderNames.ORIGIN);
+    return isOpen || origin == null || isSameOrigin(origin, request.headers()) || isListed(origin);
   }
 
   /** Whether a browser says that a page of another origin has caused {@code request}. */
@@ -72,8 +95,14 @@ public final class OriginPolicy {
         : !isSameOrigin(origin, headers);
   }
 
+  /** The console of one member queries all the others. */
   private boolean isListed(String origin) {
-    return !origin.equals(ANY) && origins.contains(origin);
+    return (!origin.equals(ANY) && origins.contains(origin))
+        || memberUrls.get().stream().map(OriginPolicy::normal).anyMatch(normal(origin)::equals);
+  }
+
+  private static String normal(String url) {
+    return url.toLowerCase(Locale.ROOT).replace("//localhost:", "//127.0.0.1:");
   }
 
   /**
@@ -100,10 +129,12 @@ public final class OriginPolicy {
     if (isOpen) {
       return headers.set("Access-Control-Allow-Origin", ANY);
     }
-    String origin = request.headers().get(HttpHeaderNames.ORIGIN, "");
-    if (isListed(origin)) {
+    String origin = request.headers().get(HttpHeaderNames.ORIGIN);
+    if (origin != null && isListed(origin)) {
       headers.set("Access-Control-Allow-Origin", origin);
     }
+    // A page that loads a value as a script or an image sends no Origin.
+    headers.set("Cross-Origin-Resource-Policy", "same-origin");
     return headers.set(HttpHeaderNames.VARY, "Origin");
   }
 }

@@ -180,13 +180,12 @@ function alarms(state) {
   });
 }
 
-/** Several members usually refuse the same prefix. */
+/** Several members usually reach the same limit. */
 function refusals(state) {
   const refused = isFull(state.own) ? [] : state.members.flatMap(({metrics}) => metrics?.refused ?? []);
-  return [...new Set(refused.map(({limit}) => limit))].map((limit) => ({
+  return [...new Set(refused)].map((limit) => ({
     tone: 'critical',
-    title: `The ${limit === 'quota' ? 'storage quota' : 'limit of the key index'} has refused puts below `
-      + new Intl.ListFormat('en').format(new Set(refused.filter((each) => each.limit === limit).map(({prefix}) => prefix))),
+    title: `The ${limit === 'quota' ? 'storage quota' : 'limit of the key index'} has refused puts below the largest prefixes`,
     remedy: 'Smaller prefixes go on, and writes resume when space returns. Stop the client that fills the store, delete its keys, and compact. '
       + 'This notice stays for two minutes after the last refusal.',
     links: [['Find the largest folders', '#keys']],

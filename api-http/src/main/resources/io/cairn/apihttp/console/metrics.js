@@ -33,7 +33,7 @@ const SAMPLE = new RegExp(`^(${NAMES.join('|')})(_bucket|_sum)?(?:\\{(.*)\\})? (
 
 /**
  * Scrapes a member.
- * @returns the gauges; the `HISTOGRAMS`; the days left of `certificates` by role; the `refused` prefixes; and whether
+ * @returns the gauges; the `HISTOGRAMS`; the days left of `certificates` by role; the limits that have `refused` puts; and whether
  *     each of the `peers` is connected, and the seconds of their `absences`, by hexadecimal ID
  */
 export async function scrape(options) {
@@ -46,7 +46,7 @@ export async function scrape(options) {
     if (name === CERTIFICATES) {
       found.certificates.set(label('role'), value);
     } else if (name === REFUSED) {
-      found.refused.push({limit: label('limit'), prefix: label('prefix')});
+      found.refused.push(...value > 0 ? [label('limit')] : []);
     } else if (name === PEERS) {
       found.peers.set(label('Remote'), value > 0);
     } else if (name === ABSENCES) {

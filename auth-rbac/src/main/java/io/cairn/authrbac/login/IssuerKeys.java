@@ -8,6 +8,7 @@ import io.cairn.spi.environment.LazyLane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.secret.SecretFile;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.tls.TlsProvider;
 import java.io.IOException;
@@ -181,7 +182,7 @@ final class IssuerKeys {
 
   private String text() throws IOException, GeneralSecurityException, JoseException {
     String place = options.keys().isEmpty() ? discovered() : options.keys();
-    return IssuerOptions.isUrl(place) ? fetch(place) : Files.readString(Path.of(place));
+    return IssuerOptions.isUrl(place) ? fetch(place) : SecretFile.read(Path.of(place)).text();
   }
 
   /**

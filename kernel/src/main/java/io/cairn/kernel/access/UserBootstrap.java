@@ -66,7 +66,7 @@ final class UserBootstrap {
               .pass()
               .whenComplete((_, failure) -> {
                 if (failure == null && !Command.InitialUsers.appliesTo(context.callers().view())) {
-                  finish();
+                  done.complete(null);
                 } else {
                   retry(number, String.valueOf(failure));
                 }
@@ -76,17 +76,6 @@ final class UserBootstrap {
     } else {
       retry(number, "not all members have started with a release that supports initial users");
     }
-  }
-
-  private void finish() {
-    if (!context.callers().view().enabled()) {
-      context
-          .log()
-          .warn(
-              "the initial users are ignored because the store has had users or roles, and"
-                  + " authentication is disabled; run 'etcdctl auth enable' to enable it");
-    }
-    done.complete(null);
   }
 
   private void propose(int number) {

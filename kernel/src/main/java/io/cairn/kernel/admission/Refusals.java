@@ -44,8 +44,9 @@ final class Refusals {
     return count;
   }
 
+  /** Reports only their number, because metrics need no login. */
   synchronized void reportPrefixes(MetricSink.Values gauge, String limit) {
     recent.values().removeIf(times -> context.time().nanos() - times.refusedNanos() > REPORT_NANOS);
-    recent.keySet().forEach(prefix -> gauge.add(1, "limit", limit, "prefix", prefix));
+    gauge.add(recent.size(), "limit", limit);
   }
 }

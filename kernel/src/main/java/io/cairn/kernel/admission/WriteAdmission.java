@@ -206,7 +206,7 @@ public final class WriteAdmission {
     MetricSink.Values prefixes =
         sink.gauge(
             "cairn_refused_prefix",
-            "1 if a limit has refused a put below the prefix in the last two minutes.");
+            "The prefixes below which a limit has refused a put in the last two minutes.");
     quota.refusals.reportPrefixes(prefixes, "quota");
     memory.refusedPuts.reportPrefixes(prefixes, "index");
   }

@@ -71,7 +71,7 @@ final class UserBootstrapTest {
     world.done(initialize(rootAnd("ann")));
 
     assertThat(users()).isEmpty();
-    assertThat(world.logged).anyMatch(line -> line.contains("auth enable"));
+    assertThat(world.kernel().auth().isEnabled()).isFalse();
   }
 
   @ParameterizedTest

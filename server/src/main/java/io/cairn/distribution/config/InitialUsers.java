@@ -41,15 +41,6 @@ public final class InitialUsers {
   public static final Setting<Optional<Supplier<List<AuthRequest>>>> REQUESTS =
       SECTION.derive(InitialUsers::load);
 
-  /**
-   * Whether the store must not be open. A users file alone lets an administrator disable
-   * authentication later, but a restore can bring an open store that nobody has chosen.
-   */
-  public static final Setting<Boolean> REQUIRES_AUTHENTICATION =
-      SECTION.derive(values ->
-          hasPassword(values)
-              || (FILE.of(values).isPresent() && !FirstStateOptions.RESTORE.of(values).isEmpty()));
-
   /** etcd ignores a root password, so one may be left over from Bitnami's image. */
   public static final Setting<Boolean> CLOSES_STORE_IN_USE =
       SECTION.derive(values -> FILE.of(values).isPresent());

@@ -32,6 +32,8 @@ final class OptionTableTest {
     Map<String, String> defaults = defaultsOfEtcd();
 
     assertThat(defaults).hasSizeGreaterThan(110);
+    // etcd's defaults admit every web page.
+    defaults.putAll(Map.of("cors", "", "host-whitelist", ""));
     assertThat(known).containsAllEntriesOf(defaultsAsWritten(defaults, known));
   }
 

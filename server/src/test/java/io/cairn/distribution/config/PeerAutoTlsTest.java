@@ -23,7 +23,11 @@ final class PeerAutoTlsTest {
   @TempDir Path directory;
 
   @ParameterizedTest
-  @ValueSource(strings = {"--peer-client-cert-auth", "--peer-trusted-ca-file=ca.crt"})
+  @ValueSource(
+      strings = {
+        "--peer-client-cert-auth --peer-trusted-ca-file=ca.crt",
+        "--peer-trusted-ca-file=ca.crt"
+      })
   void demandForCertificatesIsRefusedUnlessTheMemberIsAloneOrHasAClientCertificate(String demand) {
     assertThatThrownBy(() -> resolve(demand + CLUSTER))
         .hasMessageContainingAll("--peer-auto-tls", "--peer-cert-file");

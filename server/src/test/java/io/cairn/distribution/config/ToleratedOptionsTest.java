@@ -29,13 +29,12 @@ final class ToleratedOptionsTest {
   @CsvSource({
     "--cert-file=x, --listen-metrics-urls=https://127.0.0.1:1",
     "--auto-tls --key-file=x, --listen-client-http-urls=HTTPS://127.0.0.1:1",
-    "--peer-client-cert-file=x, --initial-cluster=m=https://a:1",
-    "--peer-cert-allowed-cn=a --peer-cert-allowed-hostname=b, --peer-cert-file=x --peer-key-file=y"
+    "--peer-client-cert-file=x, --initial-cluster=m=https://a:1"
   })
   void invalidTlsOptionsAreRefusedOnlyWhereTlsIsUsed(String invalid, String use) {
     assertThat(warnings(invalid)).anyMatch(warning -> warning.endsWith("URL uses TLS"));
     assertThatThrownBy(() -> read(invalid + " " + use).resolve())
-        .hasMessageFindingMatch("must be set together|not both");
+        .hasMessageFindingMatch("must be set together");
   }
 
   @ParameterizedTest

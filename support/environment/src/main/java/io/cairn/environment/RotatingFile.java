@@ -111,9 +111,14 @@ public final class RotatingFile extends OutputStream {
    * Opens {@code file} for appending. As in etcd, a new file is readable only by its owner, because
    * logs contain user names and keys.
    */
-  private static OutputStream append(Path file) throws IOException {
-    if (Files.notExists(file) && !Files.isSymbolicLink(file)) {
-      var _ = Files.createFile(file, PosixFilePermissions.asFileAttribute(OWNER));
+  public static OutputStream append(Path file) throws IOException {
+    if (Files.notExists(file)) {
+      // Unlike createFile, this tolerates a link, and another member that shares the file.
+      Files.newByteChannel(
+              file,
+              Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND),
+              PosixFilePermissions.asFileAttribute(OWNER))
+          .close();
     }
     return Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
   }

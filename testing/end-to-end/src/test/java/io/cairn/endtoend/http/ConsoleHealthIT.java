@@ -7,6 +7,7 @@ import io.cairn.distribution.EmbeddedServer;
 import io.cairn.distribution.standard.StandardDistribution;
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.monitoring.TestCluster;
+import io.cairn.environment.harness.TcpRelay;
 import io.cairn.spi.plugin.Extension;
 import io.cairn.spi.plugin.ExtensionPlugin;
 import io.cairn.spi.plugin.HealthCheck;
@@ -19,6 +20,8 @@ import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.tls.CertificateAuthority;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -153,13 +156,20 @@ final class ConsoleHealthIT {
     }
   }
 
-  /**
-   * This happens through a port forward, or when {@code --cors} does not list the other members.
-   */
+  /** This happens through a port forward. The members refuse the origin of its address. */
   @Test
   void memberThatOnlyTheBrowserCannotReachIsNotDown(@TempDir Path directory) throws Exception {
-    try (TestCluster cluster = TestCluster.start(directory, "--cors=http://elsewhere.invalid")) {
-      browser.open(cluster.members().getFirst().clientUrl() + "/console/");
+    try (TestCluster cluster = TestCluster.start(directory);
+        TcpRelay forward =
+            new TcpRelay(
+                InetAddress.getLoopbackAddress(),
+                connection ->
+                    connection.forward(
+                        new InetSocketAddress(
+                            InetAddress.getLoopbackAddress(),
+                            cluster.members().getFirst().clientUrl().getPort()),
+                        Duration.ZERO))) {
+      browser.open("http://127.0.0.1:" + forward.port() + "/console/");
 
       browser.awaitText(HEALTHY);
 
@@ -217,7 +227,9 @@ final class ConsoleHealthIT {
                   .body()
                   .contains("space exceeded"));
 
-      assertNamed("The storage quota has refused puts below <b>\"queue/", "Smaller prefixes go on");
+      assertNamed(
+          "The storage quota has refused puts below the largest prefixes",
+          "Smaller prefixes go on");
       assertThat(server.put("/kv/app/leader", "x").statusCode()).isEqualTo(204);
     }
   }

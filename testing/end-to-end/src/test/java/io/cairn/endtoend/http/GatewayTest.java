@@ -104,7 +104,7 @@ final class GatewayTest {
     assertThat(put.headers().map())
         .containsEntry("content-type", List.of("application/json"))
         .containsEntry("grpc-metadata-content-type", List.of("application/grpc"))
-        .containsEntry("access-control-allow-origin", List.of("*"));
+        .doesNotContainKey("access-control-allow-origin");
     assertThat(range.body())
         .matches(
             "\\{\"header\":\\{\"cluster_id\":\"\\d+\",\"member_id\":\"\\d+\",\"revision\":\"\\d+\",.*")

@@ -132,7 +132,7 @@ tests:
         values: '95x30'
       - series: 'etcd_server_quota_backend_bytes{instance="m1",job="cairn"}'
         values: '100x30'
-      - series: 'cairn_refused_prefix{instance="m1",job="cairn",limit="quota",prefix="/queue/"}'
+      - series: 'cairn_refused_prefix{instance="m1",job="cairn",limit="quota"}'
         values: '_x18 1 stale'
       - series: 'cairn_index_bytes{instance="m1",job="cairn"}'
         values: '92x30'
@@ -160,11 +160,10 @@ tests:
               instance: m1
               job: cairn
               limit: quota
-              prefix: /queue/
               severity: critical
             exp_annotations:
-              summary: 'm1 refuses puts below /queue/, which fills its quota'
-              action: Stop the client that writes there, delete its keys, and compact. Writes then resume.
+              summary: 'm1 refuses puts below a prefix that fills its quota'
+              action: The log names the prefix. Stop the client that writes there, delete its keys, and compact. Writes then resume.
       - eval_time: 20m
         alertname: CairnIndexNearlyFull
         exp_alerts:
