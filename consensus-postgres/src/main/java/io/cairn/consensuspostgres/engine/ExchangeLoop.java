@@ -257,7 +257,7 @@ final class ExchangeLoop {
     }
     Request.Append campaign = election.campaign(known, applier.point());
     long allowed = throttle.allowedBytes(environment.time().nanos());
-    return campaign != null || !proposals.hasSendable() || allowed <= 0
+    return campaign != null || !proposals.hasSendable(allowed)
         ? campaign
         : proposals.send(sequence + 1, allowed);
   }
@@ -343,7 +343,7 @@ final class ExchangeLoop {
     proposals.settle(response.receipt());
     // While the database's disk is full, an exchange that appends nothing may still succeed. So the
     // outage is considered over only if this exchange had a batch, or if no proposal is waiting.
-    if (hadAppend || !proposals.hasSendable()) {
+    if (hadAppend || !proposals.hasSendable(Long.MAX_VALUE)) {
       outage.ended(hadAppend);
     }
     AppliedPoint applied = applier.point();

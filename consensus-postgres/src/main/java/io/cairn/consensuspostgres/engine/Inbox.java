@@ -82,11 +82,11 @@ final class Inbox {
   }
 
   /**
-   * Moves all queued proposals and reads to the given collections. A proposal counts toward the
-   * limits until it is released.
+   * Moves all queued proposals and reads to the given queues. A proposal counts toward the limits
+   * until it is released.
    */
-  synchronized void drainTo(Collection<PendingProposal> toProposals, Collection<Read> toReads) {
-    toProposals.addAll(proposals);
+  synchronized void drainTo(FairQueue toProposals, Collection<Read> toReads) {
+    proposals.forEach(toProposals::add);
     toReads.addAll(reads);
     proposals.clear();
     reads.clear();

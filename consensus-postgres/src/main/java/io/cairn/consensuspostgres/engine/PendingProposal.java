@@ -12,6 +12,10 @@ import org.jspecify.annotations.Nullable;
 final class PendingProposal {
   final Entry entry;
   final long deadlineNanos;
+  final Object client;
+
+  /** The place in the {@link FairQueue}. */
+  long turn;
 
   private @Nullable Proposal proposal;
 
@@ -19,6 +23,11 @@ final class PendingProposal {
     this.entry = entry;
     this.proposal = proposal;
     this.deadlineNanos = deadlineNanos;
+    this.client = proposal.client();
+  }
+
+  int bytes() {
+    return entry.payload().length();
   }
 
   boolean isRecalled() {

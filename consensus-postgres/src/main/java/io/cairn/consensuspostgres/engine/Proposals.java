@@ -39,10 +39,9 @@ final class Proposals {
 
   private final Inbox inbox;
 
-  // This queue and the next two are in proposal order, which is also deadline order.
   private final Deque<Appended> appended = new ArrayDeque<>();
   private List<PendingProposal> inDoubt = List.of();
-  private final Deque<PendingProposal> waiting = new ArrayDeque<>();
+  private final FairQueue waiting = new FairQueue();
 
   private long doubtfulSequence;
 
@@ -55,12 +54,16 @@ final class Proposals {
     inbox.drainTo(waiting, reads);
   }
 
-  /** Drops recalled proposals from the front, and returns whether the next one may be sent. */
-  boolean hasSendable() {
-    while (!waiting.isEmpty() && waiting.getFirst().isRecalled()) {
-      drop(waiting.removeFirst(), DropReason.NO_LEADER);
+  /**
+   * Drops recalled proposals from the front, and returns whether the next one may be sent and has
+   * at most {@code allowedBytes}.
+   */
+  boolean hasSendable(long allowedBytes) {
+    PendingProposal next;
+    while ((next = waiting.peek()) != null && next.isRecalled()) {
+      drop(waiting.remove(), DropReason.NO_LEADER);
     }
-    return !waiting.isEmpty() && !waiting.getFirst().isHeld();
+    return next != null && !next.isHeld() && next.bytes() <= allowedBytes;
   }
 
   boolean isInDoubt() {
@@ -69,20 +72,20 @@ final class Proposals {
 
   /**
    * Builds the next batch after {@link #hasSendable} has returned true. {@code sequence} identifies
-   * the exchange that will carry the batch. Its last proposal may exceed {@code allowedBytes}.
+   * the exchange that will carry the batch.
    */
   Request.Append send(long sequence, long allowedBytes) {
     InvariantViolation.check(!isInDoubt(), "at most one batch has an unknown outcome");
     inDoubt = new ArrayList<>();
     doubtfulSequence = sequence;
     List<Entry> entries = new ArrayList<>();
-    long room = Math.min(allowedBytes, Scale.bytes(BATCH_BYTES));
+    long bytes = 0;
     do {
-      PendingProposal next = waiting.removeFirst();
+      PendingProposal next = waiting.remove();
       inDoubt.add(next);
       entries.add(next.entry);
-      room -= next.entry.payload().length();
-    } while (room > 0 && hasSendable());
+      bytes += next.bytes();
+    } while (bytes < Scale.bytes(BATCH_BYTES) && hasSendable(allowedBytes - bytes));
     return new Request.Append(entries.size(), BatchFormat.encode(entries), false, 0, 0);
   }
 
@@ -97,7 +100,7 @@ final class Proposals {
     } else {
       for (PendingProposal fenced : inDoubt.reversed()) {
         if (!fenced.isResolved()) {
-          waiting.addFirst(fenced);
+          waiting.putBack(fenced);
         }
       }
     }
@@ -150,10 +153,8 @@ final class Proposals {
    *     journal
    */
   void expire(long nowNanos, boolean isApplierFull) {
-    while (!isApplierFull
-        && !appended.isEmpty()
-        && expire(appended.getFirst().proposals(), nowNanos)) {
-      appended.removeFirst();
+    if (!isApplierFull) {
+      appended.removeIf(batch -> expire(batch.proposals(), nowNanos));
     }
     var _ = expire(inDoubt, nowNanos);
     waiting.removeIf(pending -> {
@@ -168,21 +169,23 @@ final class Proposals {
    * Drops the expired proposals in a batch, and returns whether all of its proposals have expired.
    */
   private boolean expire(List<PendingProposal> batch, long nowNanos) {
+    boolean areAllExpired = true;
     for (PendingProposal pending : batch) {
       if (nowNanos - pending.deadlineNanos < 0) {
-        return false;
+        areAllExpired = false;
+      } else {
+        drop(pending, DropReason.TIMED_OUT);
       }
-      drop(pending, DropReason.TIMED_OUT);
     }
-    return true;
+    return areAllExpired;
   }
 
   /** Drops all proposals (C12). */
   void stop() {
     skipThrough(Long.MAX_VALUE);
     inDoubt.forEach(pending -> drop(pending, DropReason.TIMED_OUT));
-    while (!waiting.isEmpty()) {
-      drop(waiting.removeFirst(), DropReason.STOPPED);
+    while (waiting.peek() != null) {
+      drop(waiting.remove(), DropReason.STOPPED);
     }
   }
 

@@ -189,7 +189,9 @@ final class Snapshots {
       long begun = environment.time().nanos();
       List<Entry> parts = new ArrayList<>();
       Bytes part = Bytes.EMPTY;
-      int room = Scale.bytes(from.fallsBehind() ? HURRIED_CHUNK_BYTES : CHUNK_BYTES);
+      int room =
+          Scale.bytes(
+              from.fallsBehind() || pacer.isOverdue(bytes) ? HURRIED_CHUNK_BYTES : CHUNK_BYTES);
       while (room > 0 && (part = from.next()) != null) {
         parts.add(new Entry(part, null));
         room -= part.length();

@@ -15,7 +15,7 @@ final class WriteThrottle {
   private final long lapseNanos;
   private long endNanos;
 
-  /** This is negative after a proposal that was larger than the credit. */
+  /** A large proposal waits until enough has accumulated, so it leaves no debt to small ones. */
   private long creditBytes;
 
   WriteThrottle(long lapseNanos, long nowNanos) {
@@ -28,7 +28,7 @@ final class WriteThrottle {
     endNanos = nowNanos + lapseNanos;
   }
 
-  /** Returns the size of the next batch. Proposals wait while it is not positive. */
+  /** Returns the largest size of the next batch. */
   long allowedBytes(long nowNanos) {
     return isLimited(nowNanos) ? creditBytes : Long.MAX_VALUE;
   }

@@ -23,6 +23,14 @@ public interface Proposal {
   }
 
   /**
+   * Returns an object that is equal for all proposals of one client. An engine keeps those in
+   * order, but may let the proposals of other clients overtake them.
+   */
+  default Object client() {
+    return Proposal.class;
+  }
+
+  /**
    * Whether the proposer has stopped waiting, or would rather try another member. An engine should
    * then neither send nor append the proposal again. It drops the proposal as {@link
    * DropReason#NO_LEADER}, provided that it can never be applied (C4). The result may change while
