@@ -11,6 +11,7 @@ import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.store.Bytes;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -70,6 +71,8 @@ final class Applier {
     long sum = 0;
     for (CommittedEntry entry : entries) {
       sum += ENTRY_BYTES + entry.payload().length();
+      machine.committed(
+          entry.index(), changes.containsKey(entry.index()) ? Bytes.EMPTY : entry.payload());
     }
     long bytes = sum;
     queuedBytes.addAndGet(bytes);

@@ -7,6 +7,8 @@ import io.cairn.consensusraft.core.CoreObserver;
 import io.cairn.consensusraft.core.Effects;
 import io.cairn.consensusraft.core.Effects.Dropped;
 import io.cairn.consensusraft.core.Effects.RoleKind;
+import io.cairn.consensusraft.core.Entry;
+import io.cairn.consensusraft.core.EntryKind;
 import io.cairn.consensusraft.core.Forwarded;
 import io.cairn.consensusraft.core.Input;
 import io.cairn.consensusraft.core.RaftCore;
@@ -36,6 +38,7 @@ import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.metrics.MetricSink;
+import io.cairn.spi.store.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -398,6 +401,10 @@ final class RaftLoop {
     long begunAnewAt = pendingInstall.decided(effects);
     if (begunAnewAt != 0) {
       ownProposals.overtakenBy(begunAnewAt);
+    }
+    for (Entry entry : effects.apply()) {
+      machine.committed(
+          entry.index(), entry.kind() == EntryKind.COMMAND ? entry.payload() : Bytes.EMPTY);
     }
     // Publish the status before sending messages. A member that receives the messages may
     // acknowledge a write to its client at once. A later read on this member must see that write,

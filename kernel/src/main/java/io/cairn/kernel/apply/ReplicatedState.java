@@ -107,6 +107,9 @@ public final class ReplicatedState implements StateMachine {
   /** The mutations that the current log entry has produced, excluding those of the key history. */
   private final List<Mutation> entryRows = new ArrayList<>();
 
+  /** The writes of the current batch that had timed out. Only the apply lane uses this. */
+  private final List<PendingCommand<?>> late = new ArrayList<>();
+
   /** The total size of the commands that were applied since the state was last published. */
   private long commandBytes;
 
@@ -183,6 +186,14 @@ public final class ReplicatedState implements StateMachine {
         pending.deliver();
       }
     }
+    while (!late.isEmpty()) {
+      late.removeLast().deliver();
+    }
+  }
+
+  @Override
+  public void committed(long index, Bytes payload) {
+    registries.leases().revocations().committed(index, CommandCodec.revokedLease(payload));
   }
 
   @Override
@@ -417,6 +428,12 @@ public final class ReplicatedState implements StateMachine {
       command = envelope.command();
       identity = envelope.identity();
       traces.applied(envelope.requestId());
+      if (pending == null) {
+        pending = memberStatus.timedOutWrites().take(envelope.requestId(), entry.payload());
+        if (pending != null) {
+          late.add(pending);
+        }
+      }
     }
     if (command instanceof Command.LeaseRevoke) {
       // Make new linearizable reads wait until this entry is published. Otherwise a client could
@@ -435,6 +452,9 @@ public final class ReplicatedState implements StateMachine {
       refusal = refused;
     }
     boolean complete = keys.end();
+    if (command instanceof Command.LeaseRevoke revoke) {
+      registries.leases().revocations().applied(entry.index(), revoke.id());
+    }
     if (!entryRows.isEmpty() || keys.compactRevision() != compactRevision) {
       journal.entryApplied(entry.index(), keys.revision(), keys.compactRevision(), entryRows);
       supersede(mutations, entryRows);

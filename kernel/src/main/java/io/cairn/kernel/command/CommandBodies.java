@@ -36,7 +36,7 @@ final class CommandBodies {
   private static final int TXN = 6;
   private static final int COMPACTION = 7;
   private static final int LEASE_GRANT = 8;
-  private static final int LEASE_REVOKE = 9;
+  static final int LEASE_REVOKE = 9;
   private static final int ALARM = 10;
   private static final int LEASE_CHECKPOINT = 11;
   private static final int CLUSTER_VERSION = 1300;

@@ -112,6 +112,18 @@ public final class CommandCodec {
     return new Envelope(requestId, identity, command);
   }
 
+  /** Returns the ID of the lease that a payload revokes, or 0. No other command is decoded. */
+  public static long revokedLease(Bytes encoded) {
+    for (WireCursor in = new WireCursor(encoded); in.hasMore(); ) {
+      int field = delimitedField(in);
+      Bytes body = in.bytes();
+      if (field == CommandBodies.LEASE_REVOKE) {
+        return ((Command.LeaseRevoke) CommandBodies.read(field, new WireCursor(body))).id();
+      }
+    }
+    return 0;
+  }
+
   static int delimitedField(WireCursor in) {
     int tag = in.tag();
     if ((tag & 7) != 2) {

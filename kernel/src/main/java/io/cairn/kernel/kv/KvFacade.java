@@ -22,6 +22,7 @@ import io.cairn.kernel.state.RecordReader;
 import io.cairn.kernel.state.RevisionPins;
 import io.cairn.kernel.state.StateView;
 import io.cairn.spi.auth.Identity;
+import io.cairn.spi.coordination.Withdrawal;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Caller;
@@ -62,6 +63,7 @@ public final class KvFacade implements KvService {
   private final RequestMetrics metrics;
   private final ReadExecutor reads;
   private final IndexScans scans;
+  private final Withdrawals withdrawals;
 
   /** Creates the service. */
   public KvFacade(
@@ -82,6 +84,7 @@ public final class KvFacade implements KvService {
     this.compactor = compactor;
     this.metrics = metrics;
     this.scans = scans;
+    this.withdrawals = new Withdrawals(context);
     this.reads =
         new ReadExecutor(context.statePublisher(), records, readLanes, pins, context.log());
   }
@@ -223,6 +226,12 @@ public final class KvFacade implements KvService {
 
   @Override
   public CompletableFuture<TxnResult> txn(Caller caller, TxnRequest request) {
+    return caller.call() instanceof Withdrawal
+        ? withdrawals.repeat(() -> admitTxn(caller, request))
+        : admitTxn(caller, request);
+  }
+
+  private CompletableFuture<TxnResult> admitTxn(Caller caller, TxnRequest request) {
     try {
       Reason refusal =
           memberStatus.isLearner() && RequestChecks.isReadOnly(request)

@@ -72,6 +72,7 @@ public final class LeaseRegistry {
   }
 
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+  private final PendingRevocations revocations = new PendingRevocations();
   // The map is immutable, so a reader sees the leases of one moment. The apply lane replaces it,
   // and copies only the path to the changed lease.
   private volatile TreePMap<Long, Entry> leases = TreePMap.empty();
@@ -79,6 +80,11 @@ public final class LeaseRegistry {
   /** Adds a listener. Call it before the first entry is applied. */
   public void listen(Listener listener) {
     listeners.add(listener);
+  }
+
+  /** The revocations that this registry does not show yet. */
+  public PendingRevocations revocations() {
+    return revocations;
   }
 
   /** Loads all leases from an engine. Call it once, at start. */

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,8 @@ import org.jspecify.annotations.Nullable;
  * so the lease cannot expire early. A confirmation from before the request is not enough, even if
  * it seems recent: members may have different election timeouts, and the clock of a machine stops
  * while the machine is suspended.
+ *
+ * <p>A renewal waits for the state machine only if a committed entry may revoke its lease.
  */
 @ThreadSafe
 final class LeaseRenewer {
@@ -110,7 +113,7 @@ final class LeaseRenewer {
         && term == request.vouchedTerm()
         && confirmation.isConfirmedBy(List.of(request.sender()), term)
         && leadsIn(term)) {
-      renew(request.lease(), 0, kept, notHere, false);
+      renewAt(consensus.status().committedIndex(), request.lease(), 0, kept, notHere);
     } else if (term != 0) {
       renew(request.lease(), 0, kept, notHere);
     } else {
@@ -142,12 +145,13 @@ final class LeaseRenewer {
    *     incomplete
    */
   void renew(long id, long revision, CompletableFuture<KeptAlive> result, Runnable again) {
-    whenConfirmed(id, result, again, () -> renew(id, revision, result, again, false));
+    whenConfirmed(id, result, again, index -> renewAt(index, id, revision, result, again));
   }
 
   /** Reports the remaining time of a lease, with its keys if requested. */
   void timeToLive(long id, boolean withKeys, CompletableFuture<TimeToLive> result) {
     whenApplied(
+        consensus.status().committedIndex(),
         result,
         state ->
             StoreFutures.relay(
@@ -157,12 +161,15 @@ final class LeaseRenewer {
                 result));
   }
 
-  /** Runs {@code action} once a majority has confirmed that this member leads. */
+  /**
+   * Runs {@code action} with a read index, once a majority has confirmed that this member leads.
+   */
   private void whenConfirmed(
-      long id, CompletableFuture<KeptAlive> result, Runnable again, Runnable action) {
+      long id, CompletableFuture<KeptAlive> result, Runnable again, LongConsumer action) {
     long term = clock.term();
-    if (consensus.tryReadIndex() != Consensus.NO_INDEX && leadsIn(term)) {
-      action.run(); // A sole voter needs no confirmation.
+    long known = consensus.tryReadIndex();
+    if (known != Consensus.NO_INDEX && leadsIn(term)) {
+      action.accept(known); // A sole voter needs no confirmation.
       return;
     }
     // The lease must not expire while its renewal waits. Extending it is always safe.
@@ -170,7 +177,7 @@ final class LeaseRenewer {
     var _ =
         confirmation
             .readIndex()
-            .whenComplete((_, failure) ->
+            .whenComplete((index, failure) ->
                 lane.execute(() ->
                     StoreFutures.run(
                         result,
@@ -181,7 +188,7 @@ final class LeaseRenewer {
                           } else if (failure != null) {
                             refuse(result, new Reason.NotPrimaryLessor());
                           } else {
-                            action.run();
+                            action.accept(index);
                           }
                         })));
   }
@@ -194,6 +201,17 @@ final class LeaseRenewer {
   private boolean leadsIn(long term) {
     Leadership leadership = consensus.status().leadership();
     return leadership.self() && leadership.term() == term;
+  }
+
+  private void renewAt(
+      long committed, long id, long revision, CompletableFuture<KeptAlive> result, Runnable again) {
+    long awaited = registry.revocations().indexToAwait(id, committed);
+    if (awaited <= statePublisher.state().appliedIndex()) {
+      renew(id, revision, result, again, false);
+    } else {
+      clock.extend(id);
+      whenApplied(awaited, result, _ -> renew(id, revision, result, again, false));
+    }
   }
 
   private void renew(
@@ -228,7 +246,10 @@ final class LeaseRenewer {
           gone(id, revision, result);
         } else {
           // The entry that grants the lease may be committed but not yet applied.
-          whenApplied(result, state -> renew(id, revision, result, again, true));
+          whenApplied(
+              consensus.status().committedIndex(),
+              result,
+              state -> renew(id, revision, result, again, true));
         }
       }
       case Renewal.NotLeading _ -> again.run();
@@ -301,13 +322,12 @@ final class LeaseRenewer {
   }
 
   /**
-   * Waits until all entries committed so far have been applied, and then runs {@code action}. Fails
+   * Waits until the entry at {@code index} has been applied, and then runs {@code action}. Fails
    * {@code result} if the wait takes more than a second.
    */
-  private void whenApplied(CompletableFuture<?> result, Consumer<State> action) {
+  private void whenApplied(long index, CompletableFuture<?> result, Consumer<State> action) {
     CompletableFuture<@Nullable State> applied = new CompletableFuture<>();
-    statePublisher.whenApplied(
-        consensus.status().committedIndex(), applied::isDone, applied::complete);
+    statePublisher.whenApplied(index, applied::isDone, applied::complete);
     Scheduler.@Nullable Cancellable timeout =
         applied.isDone()
             ? null

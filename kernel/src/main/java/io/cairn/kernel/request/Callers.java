@@ -6,8 +6,13 @@ import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.AccessView;
 import io.cairn.spi.auth.Authenticator;
 import io.cairn.spi.auth.Identity;
+import io.cairn.spi.auth.VerifiedCaller;
+import io.cairn.spi.coordination.WaitingCall;
+import io.cairn.spi.coordination.Withdrawal;
 import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.LongRangeResult;
 import io.cairn.spi.store.RangeStream;
 import io.cairn.spi.store.Reason;
@@ -64,14 +69,56 @@ public final class Callers {
     if (!view.enabled()) {
       return action.apply(Identity.ANONYMOUS);
     }
-    if (caller == Caller.LOCAL) {
+    if (caller == Caller.LOCAL || caller.call() instanceof Withdrawal) {
       return action.apply(SELF);
+    }
+    if (caller.call() instanceof WaitingCall wait) {
+      return identify(caller, wait, view, action);
     }
     CompletableFuture<Identity> identity =
         authenticator.identify(caller, view).toCompletableFuture();
     return identity.state() == Future.State.SUCCESS
         ? act(identity.resultNow(), action)
         : StoreFutures.then(identity, known -> act(known, action));
+  }
+
+  /** Verifies the credentials for the first request of a wait, and the login for the others. */
+  private <R> CompletableFuture<R> identify(
+      Caller caller,
+      WaitingCall wait,
+      AccessView view,
+      Function<Identity, CompletableFuture<R>> action) {
+    VerifiedCaller login = wait.login();
+    if (login != null) {
+      Reason refusal = rejectionOfWait(caller, view);
+      return refusal != null ? StoreFutures.refused(refusal) : act(login.identity(), action);
+    }
+    return StoreFutures.then(
+        authenticator.identify(caller, view).toCompletableFuture(),
+        known -> {
+          AccessView now = access.view();
+          // An outdated token must not begin a login. Its request is refused as usual.
+          boolean isOutdated = known.revision() != 0 && known.revision() < now.revision();
+          if (!isOutdated && now.check(known, new Access.Known()) == null) {
+            wait.identified(VerifiedCaller.of(caller, known, now));
+          }
+          return act(known, action);
+        });
+  }
+
+  /** Returns why {@code caller} may no longer wait for a lock or an election, or null. */
+  public @Nullable Reason rejectionOfWait(Caller caller, AccessView view) {
+    if (!(caller.call() instanceof WaitingCall wait
+        && wait.login() instanceof VerifiedCaller login)) {
+      return null;
+    }
+    if (!login.isValidIn(view)) {
+      return new Reason.InvalidAuthToken();
+    }
+    Bytes key = wait.key();
+    return key == null
+        ? null
+        : view.check(login.identity(), new Access.Write(KeyRange.single(key)));
   }
 
   private <R> CompletableFuture<R> act(

@@ -13,6 +13,7 @@ import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.DropReason;
 import io.cairn.spi.consensus.Proposal;
+import io.cairn.spi.coordination.WaitingCall;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.store.AnswerRoom;
@@ -127,6 +128,9 @@ public final class ConsensusProposer implements Proposer {
             timeoutClassifier,
             metrics);
     observer.proposing(requestId, pending);
+    if (caller.call() instanceof WaitingCall) {
+      memberStatus.timedOutWrites().track(requestId, pending);
+    }
     return send(pending, consensus::propose);
   }
 

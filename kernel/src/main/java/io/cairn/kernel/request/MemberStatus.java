@@ -35,6 +35,7 @@ public final class MemberStatus {
   private final List<Runnable> availabilityActions = new CopyOnWriteArrayList<>();
   private final List<LongConsumer> watchMovers = new CopyOnWriteArrayList<>();
   private final WaitingRequests waiting = new WaitingRequests();
+  private final TimedOutWrites timedOutWrites = new TimedOutWrites();
   // The apply lane writes `leadership` and `learner`. Any thread may read the fields below, which
   // need not be consistent with each other.
   private volatile Leadership leadership = Leadership.NONE;
@@ -159,6 +160,11 @@ public final class MemberStatus {
   /** The requests that wait on this member. */
   public WaitingRequests waiting() {
     return waiting;
+  }
+
+  /** The writes that have timed out, and whose result is still needed. */
+  public TimedOutWrites timedOutWrites() {
+    return timedOutWrites;
   }
 
   /** Adds a listener, which is first called at the next change. */

@@ -24,6 +24,9 @@ public final class PendingCommand<R> extends PendingResult<R> {
   private final RequestMetrics metrics;
   private final long begunNanos;
 
+  /** A write that has timed out may still be applied, but counts only once. */
+  private boolean isCounted;
+
   PendingCommand(
       Command<R> command,
       Identity identity,
@@ -77,7 +80,10 @@ public final class PendingCommand<R> extends PendingResult<R> {
   }
 
   private void ended(boolean success) {
-    metrics.ended(OperationKind.of(command), begunNanos, success);
+    if (!isCounted) {
+      isCounted = true;
+      metrics.ended(OperationKind.of(command), begunNanos, success);
+    }
   }
 
   /** The command to execute. */

@@ -3,11 +3,13 @@ package io.cairn.kernel.request;
 
 import io.cairn.spi.consensus.DropReason;
 import io.cairn.spi.consensus.Proposal;
+import io.cairn.spi.coordination.WaitingCall;
 import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
+import io.cairn.spi.store.TxnResult;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +47,12 @@ public class PendingResult<R> extends CompletableFuture<R> implements Proposal {
     return payload;
   }
 
+  /** Each connection has one memory account. The member's own writes share one too. */
+  @Override
+  public final Object client() {
+    return call.memory();
+  }
+
   /**
    * Decides whether this write may still be sent. It is asked before the write is proposed, and
    * whenever the write has waited. A caller that has got an error, has cancelled this future or has
@@ -80,7 +88,11 @@ public class PendingResult<R> extends CompletableFuture<R> implements Proposal {
     switch (kept) {
       case null -> throw new InvariantViolation("a proposal was applied without an outcome");
       case StoreException refusal -> completeExceptionally(refusal);
-      default -> complete((R) kept);
+      default -> {
+        if (!complete((R) kept) && call instanceof WaitingCall wait) {
+          wait.appliedLate((TxnResult) kept);
+        }
+      }
     }
   }
 

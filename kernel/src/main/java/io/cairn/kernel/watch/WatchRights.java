@@ -3,10 +3,9 @@ package io.cairn.kernel.watch;
 
 import io.cairn.kernel.request.Callers;
 import io.cairn.spi.auth.Access;
-import io.cairn.spi.auth.AccessDirectory;
 import io.cairn.spi.auth.AccessView;
 import io.cairn.spi.auth.Identity;
-import io.cairn.spi.auth.UserRecord;
+import io.cairn.spi.auth.VerifiedCaller;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
@@ -20,9 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Checks that the caller of a watch stream may still read the watched keys. The check runs whenever
  * access control changes.
  *
- * <p>The check uses the identity that the caller had when it created its watchers. That identity
- * stays valid even if the token expires or roles change. It becomes invalid when the user is
- * deleted or the user's password changes.
+ * <p>The check uses the {@link VerifiedCaller} that the caller had when it created its watchers.
  */
 @OnLane("caller")
 final class WatchRights {
@@ -36,10 +33,7 @@ final class WatchRights {
    * The identity of the caller; null if every watcher so far was created while authentication was
    * disabled.
    */
-  private @Nullable Identity identity;
-
-  /** The user's record at the time of authentication, if the caller has a token. */
-  private @Nullable UserRecord user;
+  private @Nullable VerifiedCaller login;
 
   private @Nullable CompletableFuture<Identity> awaited;
 
@@ -73,8 +67,7 @@ final class WatchRights {
    */
   void identified(Identity known, AccessView view) {
     awaited = null;
-    identity = new Identity(known.user(), Long.MAX_VALUE, known.roles());
-    user = caller.token() == null ? null : find(view, known.user());
+    login = VerifiedCaller.of(caller, known, view);
   }
 
   /**
@@ -88,7 +81,7 @@ final class WatchRights {
    */
   @SuppressWarnings("ReferenceEquality") // Views are immutable.
   boolean identify(AccessView view, Runnable whenKnown) {
-    if (identity != null) {
+    if (login != null) {
       return true;
     }
     CompletableFuture<Identity> result = awaited;
@@ -118,13 +111,8 @@ final class WatchRights {
       }
       identified(known, view);
     }
-    UserRecord before = user;
-    if (before == null) {
-      return null;
-    }
-    UserRecord now = find(view, before.name());
-    return now != null && now.password().equals(before.password())
-        ? null
+    return login == null || login.isValidIn(view)
+        ? callers.rejectionOfWait(caller, view)
         : new Reason.InvalidAuthToken();
   }
 
@@ -133,11 +121,6 @@ final class WatchRights {
    * allowed.
    */
   @Nullable Reason rejectionFor(AccessView view, KeyRange range) {
-    Identity known = identity;
-    return known == null ? null : view.check(known, new Access.Read(range));
-  }
-
-  private static @Nullable UserRecord find(AccessView view, String name) {
-    return view instanceof AccessDirectory users ? users.findUser(name) : null;
+    return login == null ? null : view.check(login.identity(), new Access.Read(range));
   }
 }

@@ -72,6 +72,17 @@ public final class InlineConsensus implements Consensus {
     }
   }
 
+  /** Drops the held proposals as timed out. Their entries are applied all the same (C3). */
+  public synchronized void timeOutHeld() {
+    List<CommittedEntry> before = List.copyOf(held);
+    held.replaceAll(each -> new CommittedEntry(each.index(), each.term(), each.payload(), null));
+    for (CommittedEntry entry : before) {
+      if (entry.proposal() instanceof Proposal proposal) {
+        proposal.dropped(DropReason.TIMED_OUT);
+      }
+    }
+  }
+
   /** Drops all further proposals with {@code reason}. Null stops the dropping. */
   public synchronized void drop(@Nullable DropReason reason) {
     dropping = reason;
@@ -165,6 +176,7 @@ public final class InlineConsensus implements Consensus {
     long index = log.size() + 1L;
     log.add(new Entry(index, term, payload, null));
     held.add(new CommittedEntry(index, term, payload, proposal));
+    machine().committed(index, payload);
     if (!hold) {
       applyHeld();
     }

@@ -8,6 +8,8 @@ import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.AccessView;
 import io.cairn.spi.auth.Authenticator;
 import io.cairn.spi.auth.Identity;
+import io.cairn.spi.auth.VerifiedCaller;
+import io.cairn.spi.coordination.WaitingCall;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.store.Caller;
@@ -134,12 +136,16 @@ final class Recorder {
 
   private CompletableFuture<Actor> identify(Caller caller) {
     AccessView view = access.view();
-    return view.enabled()
-        ? authenticator
-            .identify(caller, view)
-            .thenApply(identity -> new Actor(identity.user(), isAdministrator(identity, view)))
-            .toCompletableFuture()
-        : CompletableFuture.completedFuture(new Actor("", true));
+    if (!view.enabled()) {
+      return CompletableFuture.completedFuture(new Actor("", true));
+    }
+    CompletionStage<Identity> identified =
+        caller.call() instanceof WaitingCall wait && wait.login() instanceof VerifiedCaller login
+            ? CompletableFuture.completedFuture(login.identity())
+            : authenticator.identify(caller, view);
+    return identified
+        .thenApply(identity -> new Actor(identity.user(), isAdministrator(identity, view)))
+        .toCompletableFuture();
   }
 
   /**

@@ -39,12 +39,14 @@ public final class Checks {
       OrderedCheck.Found ordered = OrderedCheck.run(clusterId, log, history.operations());
       orderedFound = !ordered.violations().isEmpty();
       hasLocks =
-          WatchCheck.anyEvent(ordered.model(), Hold.KEYS, Watching.Flags.NONE, 0, Long.MAX_VALUE);
+          WatchCheck.anyEvent(
+              ordered.model(), Hold.ALL_KEYS, Watching.Flags.NONE, 0, Long.MAX_VALUE);
       violations.addAll(ordered.violations());
       for (Watching watching : history.watchings()) {
         violations.addAll(WatchCheck.run(ordered.model(), watching));
       }
       violations.addAll(LeaseCheck.run(log, history.promises(), CLOCK_RATE_MAX));
+      violations.addAll(LeaseCheck.ofRevoked(log, history.operations(), history.promises()));
     }
     for (Conversation conversation : history.conversations()) {
       violations.addAll(StreamCheck.run(conversation));

@@ -4,6 +4,7 @@ package io.cairn.simulator.check;
 import io.cairn.kernel.command.Command;
 import io.cairn.simulator.history.LeasePromise;
 import io.cairn.simulator.history.LogEntry;
+import io.cairn.simulator.history.Operation;
 import io.cairn.spi.environment.OnLane;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,9 +20,6 @@ import java.util.TreeMap;
  * expiry before the last promised TTL has run out. An expiry appears in the log as a revoke command
  * tagged with the leader's term. The check uses true time rather than members' clocks, and allows
  * for clock drift.
- *
- * <p>A renewal does not wait for the log. If an ID is revoked and granted again, a leader that has
- * not applied this yet renews the former lease, as etcd's does. The TTL in the response shows that.
  */
 @OnLane("owner")
 public final class LeaseCheck {
@@ -42,30 +40,50 @@ public final class LeaseCheck {
       byLease.computeIfAbsent(promise.lease(), _ -> new ArrayList<>()).add(promise);
     }
     Map<Long, LogEntry> granted = new TreeMap<>();
-    Map<Long, Long> ttls = new TreeMap<>();
-    // The TTL of the previous lease with an ID, or 0 unless it differs from the present one.
-    Map<Long, Long> formerTtls = new TreeMap<>();
     for (LogEntry entry : log) {
       if (entry.command() instanceof Command.LeaseGrant grant) {
-        if (granted.putIfAbsent(grant.id(), entry) == null) {
-          Long former = ttls.put(grant.id(), grant.ttlSeconds());
-          formerTtls.put(grant.id(), former == null || former == grant.ttlSeconds() ? 0 : former);
-        }
+        granted.putIfAbsent(grant.id(), entry);
       } else if (entry.command()
           instanceof Command.LeaseRevoke(long id, long decidedInTerm, long grantIndex)) {
         boolean expires = decidedInTerm != 0 && decidedInTerm == entry.term();
         LogEntry grant = granted.get(id);
         if (expires && grant != null && (grantIndex == 0 || grantIndex == grant.index())) {
           granted.remove(id);
-          long formerTtl = formerTtls.getOrDefault(id, 0L);
-          List<LeasePromise> own =
-              byLease.getOrDefault(id, List.of()).stream()
-                  .filter(promise -> promise.grant() || promise.ttlSeconds() != formerTtl)
-                  .toList();
-          checkExpiry(entry, grant.appliedNanos(), own, clockRateMax, violations);
+          checkExpiry(
+              entry,
+              grant.appliedNanos(),
+              byLease.getOrDefault(id, List.of()),
+              clockRateMax,
+              violations);
         } else if (decidedInTerm == 0) {
           granted.remove(id);
         }
+      }
+    }
+    return violations;
+  }
+
+  /** Checks that no lease is renewed between its acknowledged revocation and its next grant. */
+  public static List<Violation> ofRevoked(
+      List<LogEntry> log, List<Operation> operations, List<LeasePromise> promises) {
+    List<Violation> violations = new ArrayList<>();
+    Map<Long, Operation> byNumber = new TreeMap<>();
+    operations.forEach(operation -> byNumber.put(operation.number(), operation));
+    Map<Long, Long> nextGrantNanos = new TreeMap<>();
+    for (LogEntry entry : log.reversed()) {
+      if (entry.command() instanceof Command.LeaseGrant grant) {
+        nextGrantNanos.put(grant.id(), entry.appliedNanos());
+      } else if (entry.command() instanceof Command.LeaseRevoke revoke
+          && byNumber.get(entry.operation()) instanceof Operation call
+          && call.isOk()) {
+        long until = nextGrantNanos.getOrDefault(revoke.id(), Long.MAX_VALUE);
+        promises.stream()
+            .filter(promise -> promise.lease() == revoke.id() && !promise.grant())
+            .filter(
+                each -> each.calledNanos() > call.returnedNanos() && each.returnedNanos() < until)
+            .forEach(promise ->
+                violations.add(
+                    new Violation("L", "entry " + entry.index() + " revoked before " + promise)));
       }
     }
     return violations;

@@ -239,6 +239,11 @@ final class ObservedConsensus implements Consensus {
     }
 
     @Override
+    public void committed(long index, Bytes payload) {
+      machine.committed(index, payload);
+    }
+
+    @Override
     public boolean applyChange(CommittedEntry entry, ConfigurationChange change) {
       invariants.applies(member, entry, true);
       member.appliedThrough(entry.index());

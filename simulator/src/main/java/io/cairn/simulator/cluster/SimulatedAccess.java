@@ -22,12 +22,12 @@ import jakarta.inject.Singleton;
 @Singleton
 @Component(modules = RbacBindings.class)
 interface SimulatedAccess {
-  /** Uses the cheapest password hashes, because there is nothing to protect. */
+  /**
+   * Uses the cheapest password hashes, because there is nothing to protect. Tokens expire within a
+   * run.
+   */
   LoginOptions OPTIONS =
-      new LoginOptions(
-          new LoginOptions.TokenKind.Simple(),
-          LoginOptions.DEFAULT.idleNanos(),
-          LoginOptions.COST_MIN);
+      new LoginOptions(new LoginOptions.TokenKind.Simple(), 1_000_000_000L, LoginOptions.COST_MIN);
 
   AccessControl control();
 

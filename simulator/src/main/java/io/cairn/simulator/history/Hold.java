@@ -18,4 +18,7 @@ public record Hold(Bytes key, long createRevision, long fromNanos, long untilNan
 
   /** The keys of all contenders. */
   public static final KeyRange KEYS = KeyRange.prefix(NAME);
+
+  /** The keys of this lock and of all others. */
+  public static final KeyRange ALL_KEYS = KeyRange.prefix(Bytes.utf8("x-"));
 }

@@ -42,6 +42,11 @@ public final class Credentials {
     return new Credentials(Users.ROOT, true);
   }
 
+  /** Returns credentials with the root user's password. */
+  static Credentials ofRootsPassword() {
+    return new Credentials(Users.ROOT, false);
+  }
+
   /** Returns the credentials of the {@linkplain Users user} that is assigned to {@code client}. */
   public static Credentials ofUser(int client) {
     return new Credentials(Users.of(client), client % 2 == 0);

@@ -20,6 +20,7 @@ import io.cairn.simulator.load.Credentials;
 import io.cairn.simulator.load.LoadClient;
 import io.cairn.simulator.load.LockingClient;
 import io.cairn.simulator.load.Mix;
+import io.cairn.simulator.load.QuittingClient;
 import io.cairn.simulator.load.Recorder;
 import io.cairn.simulator.load.WatchingClient;
 import io.cairn.simulator.parts.Parts;
@@ -76,6 +77,7 @@ public final class Simulation {
   private final List<WatchingClient> watchers = new ArrayList<>();
 
   private final List<LockingClient> lockers = new ArrayList<>();
+  private final List<QuittingClient> quitters = new ArrayList<>();
   private final Set<Integer> promptWatchers = new TreeSet<>();
   private final List<Violation> violations = new ArrayList<>();
 
@@ -138,6 +140,7 @@ public final class Simulation {
       cluster.outside().allowFaults(false);
       clients.forEach(LoadClient::stop);
       lockers.forEach(LockingClient::stop);
+      quitters.forEach(QuittingClient::stop);
       if (Plan.leaveMembersHealthy(plan.faults())) {
         awaitResponses("L7");
         mustComplete = recorder.operationCount();
@@ -283,6 +286,10 @@ public final class Simulation {
     for (int i = 1; i <= LOCKERS && plan.mix().kinds().contains(Mix.Kind.LEASE); i++) {
       lockers.add(new LockingClient(cluster, rng.split("locker " + i), plan.mix(), i));
       lockers.getLast().start();
+    }
+    if (!lockers.isEmpty()) {
+      quitters.add(new QuittingClient(cluster, rng.split("quitter"), plan.mix()));
+      quitters.getLast().start();
     }
     Administrator administrator =
         new Administrator(cluster, rng.split("administrator"), plan.clients(), plan.millis());
@@ -439,6 +446,16 @@ public final class Simulation {
           });
     }
     await("L4", "members do not agree", 400, () -> agree(repairs.repairAllMembers(repaired)));
+    for (QuittingClient quitter : quitters) {
+      await(
+          "K2",
+          "a failed call for a lock leaves its key",
+          400,
+          () -> {
+            List<SimulatedMember> members = repairs.repairAllMembers(repaired);
+            return agree(members) && quitter.findLeftKeys(members).isEmpty();
+          });
+    }
     if (plan.mix().leaseSeconds() <= Mix.LEASE_SECONDS) {
       await(
           "L8",
@@ -481,7 +498,11 @@ public final class Simulation {
   }
 
   private boolean haveNoLeases(List<SimulatedMember> members) {
-    return agree(members) && members.getFirst().kernel().leases().listLeases().isEmpty();
+    if (!agree(members)) {
+      return false;
+    }
+    quitters.forEach(quitter -> quitter.revokeLeases(members.getFirst()));
+    return members.getFirst().kernel().leases().listLeases().isEmpty();
   }
 
   private boolean agree(List<SimulatedMember> members) {

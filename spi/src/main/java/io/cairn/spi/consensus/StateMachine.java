@@ -30,6 +30,16 @@ public interface StateMachine {
   void apply(List<CommittedEntry> entries);
 
   /**
+   * Announces a committed entry before it is queued for {@link #apply}. An engine announces all
+   * entries in order, from one lane, or none. Without announcements, the renewal of a lease waits
+   * until all committed entries are applied. This method must not block.
+   *
+   * @param payload the command; empty for any other entry
+   */
+  @OnLane("any")
+  default void committed(long index, Bytes payload) {}
+
+  /**
    * Applies a configuration entry.
    *
    * @return whether the change takes effect; the result is the same on every member

@@ -46,8 +46,7 @@ final class Departures {
   }
 
   /**
-   * Deletes {@code contender} with the permissions of {@code caller}, unless another call has
-   * rewritten it. The deletion is sent even if the original call has already ended.
+   * Deletes {@code contender} on behalf of {@code caller}, unless another call has rewritten it.
    */
   @SuppressWarnings("ReferenceEquality") // Only Caller.LOCAL stands for the process itself.
   void add(Caller caller, KeyValue contender) {
@@ -59,7 +58,7 @@ final class Departures {
             : new Caller(
                 token,
                 caller.certificateName(),
-                caller.requireLeader(),
+                false,
                 caller.viaGateway(),
                 new Withdrawal(caller.call().remoteAddress()));
     KeyRange key = KeyRange.single(contender.key().compact());
@@ -88,7 +87,9 @@ final class Departures {
     }
   }
 
-  /** Sends a deletion. If the deletion fails, the key is deleted when its lease expires. */
+  /**
+   * Sends a deletion. It fails only if the member stops; the key then lasts as long as its lease.
+   */
   private CompletableFuture<?> send(Departure departure) {
     return txn.apply(departure.caller, departure.deletion)
         .toCompletableFuture()

@@ -64,16 +64,11 @@ public final class Elections {
   public CompletionStage<Won> campaign(
       Caller caller, Caller.Call wait, Bytes name, long lease, Bytes value) {
     return contenders
-        .enter(caller, name, lease, value)
-        .thenCompose(place -> {
+        .contend(caller, wait, name, lease, value, "election: not leader")
+        .thenApply(place -> {
           KeyValue own = place.own();
-          Won won =
-              new Won(place.header(), new Term(name, own.key(), own.createRevision(), own.lease()));
-          return place.oldest()
-              ? CompletableFuture.completedFuture(won)
-              : contenders
-                  .awaitTurn(caller, wait, place, "election: not leader")
-                  .thenApply(ignored -> won);
+          return new Won(
+              place.header(), new Term(name, own.key(), own.createRevision(), own.lease()));
         });
   }
 
@@ -123,6 +118,6 @@ public final class Elections {
 
   /** Observes the current leader and all later leaders, including each value that they proclaim. */
   public LeaderChanges observe(Caller caller, Bytes name) {
-    return new LeaderChanges(store, caller, Contenders.keys(name));
+    return new LeaderChanges(store, WaitingCall.wrap(caller, null), Contenders.keys(name));
   }
 }

@@ -57,13 +57,9 @@ public final class Locks {
    */
   public CompletionStage<Held> lock(Caller caller, Caller.Call wait, Bytes name, long lease) {
     return contenders
-        .enter(caller, name, lease, null)
-        .thenCompose(place ->
-            (place.oldest()
-                    ? CompletableFuture.completedFuture(place.header())
-                    : contenders.awaitTurn(caller, wait, place, "mutex: session is expired"))
-                .thenApply(
-                    header -> new Held(header, place.own().key(), place.own().createRevision())));
+        .contend(caller, wait, name, lease, null, "mutex: session is expired")
+        .thenApply(
+            place -> new Held(place.header(), place.own().key(), place.own().createRevision()));
   }
 
   /**

@@ -5,6 +5,7 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValueFormat;
+import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.RangeResult;
 import io.cairn.spi.store.StoreService;
 import java.util.concurrent.CompletableFuture;
@@ -24,15 +25,15 @@ final class PredecessorWait {
   private final StoreService store;
   private final Caller caller;
   private final Caller.Call wait;
-  private final Contenders.Place place;
+  private final RangeRequest predecessor;
   private final CompletableFuture<Void> isOldest = new CompletableFuture<>();
   private @Nullable KeyChanges deletions;
 
-  PredecessorWait(StoreService store, Caller caller, Caller.Call wait, Contenders.Place place) {
+  PredecessorWait(StoreService store, Caller caller, Caller.Call wait, RangeRequest predecessor) {
     this.store = store;
     this.caller = caller;
     this.wait = wait;
-    this.place = place;
+    this.predecessor = predecessor;
   }
 
   /**
@@ -46,7 +47,7 @@ final class PredecessorWait {
   }
 
   private void search() {
-    after(store.kv().range(caller, Contenders.predecessor(place)), this::watch);
+    after(store.kv().range(caller, predecessor), this::watch);
   }
 
   private void watch(RangeResult found) {

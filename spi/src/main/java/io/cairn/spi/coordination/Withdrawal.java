@@ -7,8 +7,9 @@ import io.cairn.spi.store.Caller;
 /**
  * The call that deletes the key of a contender that has stopped waiting. It is never cancelled.
  *
- * <p>Interceptors do not see this call (I6), because a key that remains would block the lock for
- * all clients. They have allowed a put of that key with a lease, whose expiry would delete it too.
+ * <p>A key that remains would block the lock for all clients. So this call needs no permission,
+ * interceptors do not see it (I6), and the store repeats it until it is applied. The contender was
+ * allowed to put the key with a lease, whose expiry would delete it too.
  *
  * @param remoteAddress the address of the contender
  */

@@ -6,7 +6,7 @@
  * <p>Each contender owns a leased key, which is prefixed with the name of the lock or election. The
  * oldest key wins; every other contender waits until the preceding key is deleted. The member keeps
  * no state for contenders. If a contender's connection or member fails, the contender retries with
- * the same lease and keeps its place.
+ * the same lease and keeps its place. A call that fails withdraws its key.
  *
  * <p>A waiting contender resumes on the {@linkplain io.cairn.spi.store.Caller.Call#executor
  * executor} of its call. That executor must run one task at a time, and the call must end on that

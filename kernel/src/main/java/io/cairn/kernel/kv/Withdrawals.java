@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.kv;
+
+import io.cairn.kernel.request.ServiceContext;
+import io.cairn.kernel.request.StoreFutures;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.TxnResult;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Repeats the deletion of a contender's key until it is applied. No client would repeat it. */
+@ThreadSafe
+final class Withdrawals {
+  private final ServiceContext context;
+
+  Withdrawals(ServiceContext context) {
+    this.context = context;
+  }
+
+  /** A deletion names the revision of its key, so it does no harm if it is applied twice. */
+  CompletableFuture<TxnResult> repeat(Supplier<CompletableFuture<TxnResult>> deletion) {
+    CompletableFuture<TxnResult> result = new CompletableFuture<>();
+    attempt(deletion, result);
+    return result;
+  }
+
+  private void attempt(
+      Supplier<CompletableFuture<TxnResult>> deletion, CompletableFuture<TxnResult> result) {
+    var _ =
+        deletion
+            .get()
+            .whenComplete((done, failure) -> {
+              if (failure == null) {
+                result.complete(done);
+              } else if (StoreFutures.unwrapped(failure).reason() instanceof Reason.Stopped) {
+                result.completeExceptionally(failure);
+              } else {
+                long pauseNanos = context.options().electionMillis() * 1_000_000L / 2;
+                var _ =
+                    context
+                        .scheduler()
+                        .after(pauseNanos, context.background(), () -> attempt(deletion, result));
+              }
+            });
+  }
+}
