@@ -54,7 +54,7 @@ final class Copy {
       claim.take();
     });
     position.advance(tasks.call(target::revision));
-    replay = new Replay(host, source, target, writes, leases, position);
+    replay = new Replay(host, source, target, writes, leases, position, log);
     tasks.repeat(replay::step);
     tasks.repeat(new LagReport(host, source, position, renewer, log)::step);
   }

@@ -122,7 +122,9 @@ final class Inquiry {
   }
 
   private List<Finding> findings(Phase phase) throws InterruptedException {
-    return Stream.of(limits, capacity.findAlarms(), users.compare(phase))
+    List<Finding> stalls =
+        copy.position.findStall().stream().<Finding>map(Finding.Obstacle::new).toList();
+    return Stream.of(stalls, limits, capacity.findAlarms(), users.compare(phase))
         .flatMap(List::stream)
         .toList();
   }

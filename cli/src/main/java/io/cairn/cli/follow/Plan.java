@@ -39,7 +39,7 @@ record Plan(List<Successor> members) {
 
   /**
    * Gives each voter the URL in {@code to} that has its host, or else the one at the position of
-   * its URL in {@code from}.
+   * its URL in {@code from}. Each further URL gets a new member.
    *
    * @throws IllegalArgumentException if a member has a URL that is not one of HTTP
    */
@@ -71,27 +71,44 @@ record Plan(List<Successor> members) {
                   .map(seen -> from.indexOf(seen.url()))
                   .findFirst()
                   .orElse(-1);
-      if (to.size() != voters.size()
+      if (to.size() < voters.size()
           || position < 0
           || position >= to.size()
           || !unassigned.remove(to.get(position))) {
         throw new ToolException(
-            "the source has the voting members %s; give one URL for each in --from and in --to, in the same order"
+            "the source has the voting members %s; give one URL for each in --from and in --to, in the same order; further URLs in --to add members"
                 .formatted(names));
       }
       Endpoint client = to.get(position);
       Endpoint former = Endpoint.parse(voter.peerUrls().getFirst(), false);
       String host = near.contains(client) ? former.host() : client.host();
-      int port =
-          IntStream.iterate(client.port() + 1, next -> next + 1)
-              .filter(next ->
-                  used.stream().noneMatch(url -> url.port() == next && url.host().equals(host)))
-              .findFirst()
-              .orElseThrow();
-      used.add(new Endpoint(host, port, former.isSecure()));
-      successors.add(new Successor(voter.name(), client, used.getLast()));
+      successors.add(
+          new Successor(voter.name(), client, reservePeer(client, host, former.isSecure(), used)));
+    }
+    Set<String> taken = new TreeSet<>(names);
+    for (Endpoint client : unassigned) {
+      int number = to.indexOf(client) + 1;
+      while (!taken.add("m" + number)) {
+        number++;
+      }
+      boolean isSecure = successors.getFirst().peer().isSecure();
+      successors.add(
+          new Successor("m" + number, client, reservePeer(client, client.host(), isSecure, used)));
     }
     return new Plan(successors);
+  }
+
+  /** Picks the first port after that of {@code client} that is not in {@code used}, and adds it. */
+  private static Endpoint reservePeer(
+      Endpoint client, String host, boolean isSecure, List<Endpoint> used) {
+    int port =
+        IntStream.iterate(client.port() + 1, next -> next + 1)
+            .filter(next ->
+                used.stream().noneMatch(url -> url.port() == next && url.host().equals(host)))
+            .findFirst()
+            .orElseThrow();
+    used.add(new Endpoint(host, port, isSecure));
+    return used.getLast();
   }
 
   /**

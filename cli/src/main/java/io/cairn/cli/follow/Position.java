@@ -3,15 +3,19 @@ package io.cairn.cli.follow;
 
 import io.cairn.spi.environment.ThreadSafe;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** How far the replay has come. */
 @ThreadSafe
 final class Position {
+  private record Stall(long revision, String cause) {}
+
   private final Signal advanced;
 
   // The replay writes these, and the other tasks read them.
   private volatile long revision;
+  private volatile Stall stall = new Stall(0, "");
   private final AtomicLong sent = new AtomicLong();
   private final AtomicLong valueBytes = new AtomicLong();
 
@@ -37,6 +41,18 @@ final class Position {
   void sending(Revision next) {
     sent.accumulateAndGet(next.number(), Math::max);
     valueBytes.addAndGet(next.valueBytes());
+  }
+
+  /** Records why the target refuses a revision, and returns whether that is news. */
+  boolean stall(long refused, String cause) {
+    Stall before = stall;
+    stall = new Stall(refused, cause);
+    return !stall.equals(before);
+  }
+
+  /** Returns why the target refuses a revision that has not been replayed yet. */
+  Optional<String> findStall() {
+    return Optional.of(stall).filter(last -> last.revision() > revision).map(Stall::cause);
   }
 
   void advance(long replayed) {

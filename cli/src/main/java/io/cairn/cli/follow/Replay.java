@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.follow;
 
+import static io.cairn.spi.environment.EventLog.field;
+
 import io.cairn.operations.ToolException;
+import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Compare;
 import io.cairn.spi.store.KeyValue;
 import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.TxnResult;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -15,7 +19,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 
 /**
  * Writes each revision of the source to the target as one transaction.
@@ -43,6 +49,7 @@ final class Replay implements AutoCloseable {
   private final LateWrites writes;
   private final LeaseCopy leases;
   private final Position position;
+  private final EventLog log;
   private final RevisionFeed feed;
   private final Fragments fragments;
 
@@ -58,13 +65,20 @@ final class Replay implements AutoCloseable {
   private long oldestRevision;
 
   Replay(
-      Host host, Side source, Side target, LateWrites writes, LeaseCopy leases, Position position) {
+      Host host,
+      Side source,
+      Side target,
+      LateWrites writes,
+      LeaseCopy leases,
+      Position position,
+      EventLog log) {
     this.host = host;
     this.source = source;
     this.target = target;
     this.writes = writes;
     this.leases = leases;
     this.position = position;
+    this.log = log;
     fragments = new Fragments(source);
     feed = new RevisionFeed(host, source, position.revision());
   }
@@ -204,7 +218,31 @@ final class Replay implements AutoCloseable {
             writes.send(window.get(i), guards, window.get(i).operations(), oldestRevision));
       }
     }
-    confirm(target.awaitAll(requests));
+    try {
+      confirm(target.awaitAll(requests));
+    } catch (StepFailure failure) {
+      for (int i = 0; i < requests.size(); i++) {
+        CompletableFuture<TxnResult> request = requests.get(i).toCompletableFuture();
+        if (request.state() == Future.State.FAILED
+            && request.exceptionNow() instanceof StoreException refusal
+            && StepFailure.needsOperator(refusal.reason())) {
+          throw refused(window.get(i), refusal);
+        }
+      }
+      throw failure;
+    }
+  }
+
+  /** The write is repeated all the same, because the target's leases expire without the command. */
+  private StepFailure refused(Revision revision, StoreException refusal) {
+    StepFailure failure =
+        new StepFailure(
+            "the target refuses %s: %s".formatted(revision.describe(), refusal.getMessage()),
+            refusal.reason());
+    if (position.stall(revision.number(), failure.getMessage())) {
+      log.error("the replay has stopped", field("cause", failure.getMessage()));
+    }
+    return failure;
   }
 
   private void confirm(List<TxnResult> results) throws ToolException, InterruptedException {

@@ -8,6 +8,7 @@ import io.cairn.spi.store.KeyValue;
 import io.cairn.spi.store.Operation;
 import io.cairn.spi.store.PutRequest;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -16,6 +17,8 @@ import java.util.stream.Stream;
  * @param changes its events in order; a deletion has version 0
  */
 record Revision(long number, List<KeyValue> changes) {
+  private static final int NAMED_KEYS_MAX = 5;
+
   static boolean isPut(KeyValue change) {
     return change.version() > 0;
   }
@@ -24,6 +27,18 @@ record Revision(long number, List<KeyValue> changes) {
     return isPut(change)
         ? new PutRequest(change.key(), change.value(), change.lease(), false, false, false)
         : new DeleteRequest(KeyRange.single(change.key()), false);
+  }
+
+  /** Names this revision and its first keys. */
+  String describe() {
+    String keys =
+        changes.stream()
+            .limit(NAMED_KEYS_MAX)
+            .map(change -> "'" + change.key() + "'")
+            .collect(Collectors.joining(", "));
+    int more = changes.size() - NAMED_KEYS_MAX;
+    return "revision %d, which changes %s%s"
+        .formatted(number, keys, more > 0 ? " and " + more + " more keys" : "");
   }
 
   List<Operation> operations() {

@@ -2,6 +2,7 @@
 package io.cairn.cli.follow;
 
 import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /** A step has failed. Unless the failure is permanent, the step may succeed when it is repeated. */
@@ -56,6 +57,17 @@ final class StepFailure extends RuntimeException {
     return isPermanent;
   }
 
+  /** Whether a write will be refused for this reason until the target's operator acts. */
+  static boolean needsOperator(Reason reason) {
+    return reason instanceof Reason.Refused refused
+        ? refused.code() != Refusal.UNAVAILABLE
+        : reason instanceof Reason.RequestTooLarge
+            || reason instanceof Reason.TooManyOperations
+            || reason instanceof Reason.NoSpace
+            || reason instanceof Reason.IndexFull
+            || reason instanceof Reason.PermissionDenied;
+  }
+
   private static boolean isPermanent(Reason reason) {
     return reason instanceof Reason.AuthenticationFailed
         || reason instanceof Reason.PermissionDenied
@@ -72,6 +84,10 @@ final class StepFailure extends RuntimeException {
       case Reason.TooManyOperations _ -> "; restart its members with a larger --max-txn-ops";
       case Reason.NoSpace _ ->
           "; restart its members with a larger --quota-backend-bytes, and disarm its alarm";
+      case Reason.IndexFull _ -> "; restart its members with a larger --index-memory-limit";
+      case Reason.Refused refused when needsOperator(refused) ->
+          "; if a plugin refuses this, restart its members without that plugin, or with settings"
+              + " that allow it";
       default -> "";
     };
   }

@@ -36,6 +36,12 @@ final class PlanTest {
   }
 
   @Test
+  void furtherUrlsGetNewMembers() throws Exception {
+    assertThat(peers("a:12379", "x:12379", "b:12379"))
+        .containsExactly("a=https://a:12380", "b=https://b:12380", "m2=https://x:12380");
+  }
+
+  @Test
   void tooFewUrlsAreRefused() {
     assertThatThrownBy(() -> peers("a:12379")).hasMessageContaining("[a, b]");
   }

@@ -98,6 +98,28 @@ final class FollowIT {
         .isGreaterThan(source.revision());
   }
 
+  @Test
+  void refusedWriteIsReportedAndReplayedOnceItIsAllowed() throws Exception {
+    AtomicBoolean isForbidden = new AtomicBoolean(true);
+    Fault policy =
+        Fault.answering((request, right) -> {
+          if (isForbidden.get()
+              && Store.isReplayed(request)
+              && request.toString().contains("legacy")) {
+            throw Status.INVALID_ARGUMENT.withDescription("a bad name").asRuntimeException();
+          }
+          return right.ask(request);
+        });
+    etcd.write(put("legacy", 0));
+
+    Tool tool = test.follow(etcd, test.behind(cairn, policy), "--verify-interval=1s");
+
+    assertThat(tool.await("--switch will be refused").output())
+        .contains("revision " + etcd.revision(), "'legacy'", "a bad name", "plugin");
+    isForbidden.set(false);
+    tool.replays(cairn, etcd.revision());
+  }
+
   /** Each transaction takes a log entry, even if it arrives early and fails its guard. */
   @Test
   void fewRequestsToCairnAreSentTwice() throws Exception {
