@@ -69,7 +69,7 @@ final class MigrateTest {
   }
 
   @Test
-  void lossOfCompressionIsAnnounced() throws IOException {
+  void lossOfCompressionIsAnnouncedOrRefused() throws IOException {
     Path data = member("rocksdb", 0);
     try (StorageEngine engine = open("rocksdb", data, "engine-1")) {
       Bytes key = new RevisionKey(2, 0, false).encode();
@@ -77,6 +77,17 @@ final class MigrateTest {
       engine.commit(List.of(new Mutation.Put(Tables.REVISIONS, key, zeros)));
       engine.barrier();
     }
+
+    ToolRun refused =
+        ToolRun.of(
+            "migrate",
+            "--data-dir=" + data,
+            "--from=rocksdb",
+            "--to=lmdb",
+            "--quota-backend-bytes=4M");
+    assertThat(refused.exitCode()).isNotZero();
+    assertThat(refused.err()).contains("5 MiB", "--quota-backend-bytes");
+    assertThat(engines(data)).containsExactly("engine-1");
 
     assertThat(migrate(data, "rocksdb", "lmdb").err()).contains("5 MiB", "--quota-backend-bytes");
     assertThat(migrate(data, "lmdb", "rocksdb").err()).doesNotContain("quota");

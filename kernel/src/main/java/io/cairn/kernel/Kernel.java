@@ -282,6 +282,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
                 replica.members,
                 health,
                 replica.space,
+                admission,
                 replica.compactor::whenIdle,
                 scheduler.lane("reclaim"),
                 requests));

@@ -144,6 +144,7 @@ public final class MaintenanceMessages {
       response.addErrors(noLeader);
     }
     status.alarms().forEach(alarm -> response.addErrors(text(alarm)));
+    response.addAllErrors(status.reachedLimits());
     return GeneratedMessages.reply(response.build());
   }
 

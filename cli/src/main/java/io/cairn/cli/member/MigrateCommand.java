@@ -9,6 +9,8 @@ import io.cairn.cli.command.GlobalOptions;
 import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
 import io.cairn.environment.SystemTime;
+import io.cairn.environment.Units;
+import io.cairn.kernel.options.KernelOptions;
 import io.cairn.operations.BackendSource;
 import io.cairn.operations.ProgressLine;
 import io.cairn.operations.ToolException;
@@ -28,6 +30,7 @@ import picocli.CommandLine.ParseResult;
 public final class MigrateCommand implements Command {
   private static final String FROM = "--from";
   private static final String TO = "--to";
+  static final String QUOTA = "--quota-backend-bytes";
   private static final String TARGET_VERSION = "--target-version";
   private static final String FORCE = "--force";
 
@@ -46,6 +49,12 @@ public final class MigrateCommand implements Command {
         .addOption(SharedOptions.dataDir())
         .addOption(text(FROM, "BACKEND", "The current backend."))
         .addOption(text(TO, "BACKEND", "The new backend, or BACKEND+DECORATOR."))
+        .addOption(
+            text(
+                QUOTA,
+                "SIZE",
+                "The member's quota, by default 2 GiB. The migration is refused if the store would"
+                    + " grow beyond it."))
         .addOption(SharedOptions.pluginsDir())
         .addOption(OptionSpec.builder(TARGET_VERSION).type(String.class).hidden(true).build())
         .addOption(OptionSpec.builder(FORCE).hidden(true).build());
@@ -60,6 +69,11 @@ public final class MigrateCommand implements Command {
     SharedOptions.require(arguments, SharedOptions.DATA_DIR, FROM, TO);
     String from = arguments.matchedOptionValue(FROM, "");
     String to = arguments.matchedOptionValue(TO, "");
+    String quota = arguments.matchedOptionValue(QUOTA, "0");
+    long quotaBytes =
+        Units.bytes(quota)
+            .orElseThrow(() ->
+                new ToolException(QUOTA + " must be a size such as 8G, but is '" + quota + "'"));
     ProgressLine progress = new ProgressLine(terminal.err()::println, new SystemTime());
     Migration migration =
         new Migration(
@@ -68,7 +82,12 @@ public final class MigrateCommand implements Command {
             backends,
             SharedOptions.path(arguments, SharedOptions.PLUGINS_DIR),
             progress);
-    String done = migration.run(from, to, terminal.err()::println);
+    String done =
+        migration.run(
+            from,
+            to,
+            quotaBytes == 0 ? KernelOptions.DEFAULT_QUOTA_BYTES : quotaBytes,
+            terminal.err()::println);
     terminal.out().println(done);
   }
 

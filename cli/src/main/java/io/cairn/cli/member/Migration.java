@@ -42,7 +42,7 @@ final class Migration {
   }
 
   /** Runs the migration, and returns a one-line summary. */
-  String run(String from, String to, Consumer<String> warn) throws ToolException {
+  String run(String from, String to, long quotaBytes, Consumer<String> warn) throws ToolException {
     if (from.equals(to)) {
       throw new ToolException("--from and --to both name the backend '" + from + "'");
     }
@@ -62,15 +62,26 @@ final class Migration {
       }
       Copy copy = copy(engines, source, target);
       EngineCopy.Content content = copy.content();
-      engines.complete(to.isEmpty() ? target.descriptor().name() : to);
-      // Only the server knows its quota, which counts at most the bytes of the rows.
+      // The quota counts at most the bytes of the rows.
       long before = Math.min(copy.oldBytes(), content.bytes()) >> 20;
       long after = Math.min(copy.newBytes(), content.bytes()) >> 20;
+      String growth =
+          "the store counts about %d MiB toward the quota with '%s', in place of %d MiB"
+              .formatted(after, to, before);
+      if (after > Math.max(before, quotaBytes >> 20)) {
+        engines.discard();
+        throw new ToolException(
+            "%s, so this member would stop the cluster's writes; nothing was changed. Give the members and this command a larger %s"
+                .formatted(growth, MigrateCommand.QUOTA));
+      }
+      engines.complete(to.isEmpty() ? target.descriptor().name() : to);
       if (after > before) {
         warn.accept(
-            ("Warning: the store counts about %d MiB toward the quota, in place of %d MiB. Start"
-                    + " the member with a --quota-backend-bytes above that, or it refuses writes")
-                .formatted(after, before));
+            "Warning: "
+                + growth
+                + ". The member's "
+                + MigrateCommand.QUOTA
+                + " must be above that");
       }
       return "migrated '%s' from '%s' to '%s': %d rows, %d MiB, revision %d"
           .formatted(dataDir, from, to, content.rows(), content.bytes() >> 20, content.revision());

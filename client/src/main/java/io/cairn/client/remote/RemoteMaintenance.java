@@ -102,6 +102,7 @@ record RemoteMaintenance(Connection connection) implements MaintenanceService {
         status.number(7),
         status.flag(10),
         status.message(13).string(2),
-        alarms);
+        alarms,
+        status.strings(8).stream().filter(error -> error.startsWith("cairn: ")).toList());
   }
 }

@@ -5,6 +5,7 @@ import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.kernel.admission.ClusterLimits.Limit;
 import io.cairn.kernel.admission.PrefixShares.Share;
+import io.cairn.kernel.index.DeletionCost;
 import io.cairn.kernel.index.KeyIndex;
 import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.PeerResponse.MemoryLimits;
@@ -15,12 +16,16 @@ import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.store.Operation;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses puts while the key index is at its limit, above which lies a small {@link Reserve}.
  * Refuses lease grants while the number of leases is at its limit. Deletions, revocations and
  * compactions are never refused, and no alarm is raised: writes resume as soon as there is memory
  * again.
+ *
+ * <p>Deletions make the index grow until the next compaction. The reserve grows by as much, so a
+ * cleanup stops no small prefix.
  *
  * <p>A compaction keeps the tombstones that were written at the compact revision itself. Only a
  * quarter of their size counts toward the limit. Otherwise the index could stay full forever after
@@ -42,11 +47,10 @@ public final class MemoryAdmission {
    */
   private static final int RESERVE_DIVISOR = 32;
 
-  /** What an older revision takes of the index. */
-  private static final int HISTORY_BYTES = 21;
+  /** Deletions are measured again after a compaction, or a change by this part of the reserve. */
+  private static final int CHANGE_DIVISOR = 4;
 
-  /** The index memory used by the tombstones that were written at the compact revision. */
-  private record Tombstones(long compactRevision, long bytes) {}
+  private record Measured(DeletionCost cost, long compactRevision, long indexBytes) {}
 
   final Refusals refusedPuts;
 
@@ -57,7 +61,7 @@ public final class MemoryAdmission {
 
   // The admission lane owns these two.
   private final Reserve reserve;
-  private Tombstones tombstones = new Tombstones(-1, 0);
+  private @Nullable Measured measured;
 
   /** Subscribes to published states, so it must be called before the first entry is applied. */
   MemoryAdmission(ServiceContext context, PeerCalls calls) {
@@ -74,9 +78,7 @@ public final class MemoryAdmission {
             context.statePublisher(),
             key ->
                 KeyIndex.bytesOfKey(key.keyLength())
-                    + HISTORY_BYTES * key.footprint().historyRecords(),
-            state -> state.index().putKeyBytes(),
-            () -> indexBytes() - limits.indexBytes().value());
+                    + DeletionCost.HISTORY_BYTES * key.footprint().historyRecords());
     context
         .statePublisher()
         .listen((_, after) -> after.store().index().admitsUpTo(limits.indexBytes().value()));
@@ -103,11 +105,13 @@ public final class MemoryAdmission {
       return true;
     }
     Limit limit = limits.indexBytes();
-    long excess = indexBytes() - tombstoneBytes() / 4 * 3 - limit.value();
+    long reserveBytes = limit.value() / RESERVE_DIVISOR;
+    DeletionCost deletions = deletionCost(reserveBytes / CHANGE_DIVISOR);
+    long used = indexBytes() + bytes - deletions.keptBytes() / 4 * 3 - limit.value();
     Optional<Share> refused =
-        excess + bytes <= 0
+        used <= 0
             ? Optional.empty()
-            : reserve.findRefusal(write, excess, bytes, limit.value() / RESERVE_DIVISOR);
+            : reserve.findRefusal(write, used, reserveBytes + deletions.addedBytes());
     if (refused.isPresent() && refusedPuts.add(refused.get().name())) {
       context
           .log()
@@ -121,6 +125,12 @@ public final class MemoryAdmission {
               field("limiting-member-id", Long.toHexString(limit.member())));
     }
     return refused.isEmpty();
+  }
+
+  /** Whether puts were refused of late, and the index is still nearly full. */
+  boolean isRefusing() {
+    long limit = limits.indexBytes().value();
+    return refusedPuts.hasRecent() && indexBytes() > limit - limit / RESERVE_DIVISOR;
   }
 
   /** Whether another lease may be granted. {@code leases} is the current number of leases. */
@@ -156,13 +166,16 @@ public final class MemoryAdmission {
     return context.statePublisher().state().store().index().chargedBytes();
   }
 
-  private long tombstoneBytes() {
+  private DeletionCost deletionCost(long toleratedBytes) {
     try (StateView view = StateView.pin(context.statePublisher())) {
       long revision = view.state().compactRevision();
-      if (revision != tombstones.compactRevision()) {
-        tombstones = new Tombstones(revision, view.keys().tombstoneBytes(revision));
+      long bytes = indexBytes();
+      if (measured == null
+          || measured.compactRevision() != revision
+          || Math.abs(bytes - measured.indexBytes()) > toleratedBytes) {
+        measured = new Measured(view.keys().deletionCost(revision), revision, bytes);
       }
+      return measured.cost();
     }
-    return tombstones.bytes();
   }
 }

@@ -12,9 +12,12 @@ import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 
 /**
- * Divides the store among its largest prefixes, which have one or two levels. A key belongs to the
- * longest of them that it begins with, or else to the empty prefix. Countless small prefixes, as in
- * {@code /jobs/ID/state}, thus count together.
+ * Divides the store among its largest prefixes. A key belongs to the longest of them that it begins
+ * with, or else to the empty prefix. Countless small prefixes, as in {@code /jobs/ID/state}, thus
+ * count together.
+ *
+ * <p>A prefix has one or two levels, or more if it holds a third of the store. Smaller ones would
+ * divide the keys of one client, which could then use more of the reserve.
  *
  * @param shares the longest prefixes first; the last is the empty one
  */
@@ -24,7 +27,9 @@ record PrefixShares(List<Share> shares) {
   /** A separator after this many bytes begins no level. */
   static final int PREFIX_BYTES_MAX = 256;
 
-  private static final int LEVELS = 2;
+  private static final int SHALLOW_LEVELS = 2;
+  private static final int LEVELS_MAX = 16;
+  private static final int DEEP_DIVISOR = 3;
 
   /** A prefix and its part of the store, from 0 to 1. */
   record Share(Bytes prefix, double part) {
@@ -40,29 +45,38 @@ record PrefixShares(List<Share> shares) {
   static PrefixShares measure(IndexReader index, ToLongFunction<IndexCursor> weight) {
     TreeSet<Sum> largest =
         new TreeSet<>(Comparator.comparingLong(Sum::weight).reversed().thenComparing(Sum::prefix));
+    List<Sum> deep = new ArrayList<>();
     // The prefixes of the current key, each with the total before its first key.
-    Sum[] open = {new Sum(Bytes.EMPTY, 0), new Sum(Bytes.EMPTY, 0)};
+    List<Sum> open = new ArrayList<>();
     long total = 0;
     IndexCursor rows = index.scan(KeyRange.ALL, IndexReader.LATEST);
     for (boolean hasRow = true; hasRow; ) {
       hasRow = rows.nextRow();
       Bytes key = hasRow ? rows.key() : Bytes.EMPTY;
-      for (int level = 0; level < LEVELS; level++) {
-        Bytes prefix = prefix(key, level + 1);
-        Sum before = open[level];
-        if (!prefix.equals(before.prefix())) {
-          if (!before.prefix().isEmpty()) {
-            largest.add(new Sum(before.prefix(), total - before.weight()));
-          }
-          if (largest.size() > PREFIXES_MAX) {
-            largest.removeLast();
-          }
-          open[level] = new Sum(prefix.compact(), total);
+      while (!open.isEmpty() && !key.startsWith(open.getLast().prefix())) {
+        Sum before = open.removeLast();
+        Sum sum = new Sum(before.prefix(), total - before.weight());
+        (open.size() < SHALLOW_LEVELS ? largest : deep).add(sum);
+        if (largest.size() > PREFIXES_MAX) {
+          largest.removeLast();
+        }
+        long weightMin = total / DEEP_DIVISOR;
+        deep.removeIf(each -> each.weight() <= weightMin);
+      }
+      int from = open.isEmpty() ? 1 : open.getLast().prefix().length();
+      for (int at = from; at < Math.min(key.length(), PREFIX_BYTES_MAX); at++) {
+        if (key.byteAt(at) == '/' && open.size() < LEVELS_MAX) {
+          open.add(new Sum(key.slice(0, at + 1).compact(), total));
         }
       }
       total += hasRow ? weight.applyAsLong(rows) : 0;
     }
     List<Sum> sums = new ArrayList<>(largest);
+    for (Sum sum : deep) {
+      if (sum.weight() > total / DEEP_DIVISOR) {
+        sums.add(sum);
+      }
+    }
     sums.sort(Comparator.comparingInt(sum -> -sum.prefix().length()));
     sums.add(new Sum(Bytes.EMPTY, total));
     return divide(sums, Math.max(1, total));
@@ -79,17 +93,6 @@ record PrefixShares(List<Share> shares) {
       shares.add(new Share(sum.prefix(), Math.max(0, part)));
     }
     return new PrefixShares(List.copyOf(shares));
-  }
-
-  /** Returns the prefix with this many levels, or the empty one if the key has fewer. */
-  private static Bytes prefix(Bytes key, int levels) {
-    int left = levels;
-    for (int at = 1; at < Math.min(key.length(), PREFIX_BYTES_MAX); at++) {
-      if (key.byteAt(at) == '/' && --left == 0) {
-        return key.slice(0, at + 1);
-      }
-    }
-    return Bytes.EMPTY;
   }
 
   Share shareOf(Bytes key) {

@@ -60,12 +60,7 @@ final class Quota {
     boolean isUseful = tenth / RESERVE_REQUESTS_MIN >= context.options().maxRequestBytes();
     // The heap has no room above the quota.
     this.reserveBytes = isUseful && !context.options().memory().holdsData() ? tenth : 0;
-    this.reserve =
-        new Reserve(
-            context.statePublisher(),
-            IndexCursor::recordBytes,
-            account::addedBytes,
-            () -> reserveBytes == 0 ? 0 : account.usedBytes() - quotaBytes);
+    this.reserve = new Reserve(context.statePublisher(), IndexCursor::recordBytes);
   }
 
   /** Whether this many more bytes certainly fit below the quota. */
@@ -97,11 +92,10 @@ final class Quota {
       return CompletableFuture.allOf();
     }
     long excess = account.usedBytes() - quotaBytes;
-    long needed = reserve.usedOf(excess, 0) + Math.min(bytes, SMALL_WRITE_BYTES);
-    if (reserveBytes == 0 || needed >= reserveBytes) {
+    if (reserveBytes == 0 || excess + Math.min(bytes, SMALL_WRITE_BYTES) >= reserveBytes) {
       return StoreFutures.then(raiseAlarm(), _ -> StoreFutures.refused(new Reason.NoSpace()));
     }
-    Optional<Share> refused = reserve.findRefusal(write, excess, bytes, reserveBytes);
+    Optional<Share> refused = reserve.findRefusal(write, excess + bytes, reserveBytes);
     if (refused.isEmpty()) {
       return CompletableFuture.allOf();
     }
@@ -118,8 +112,28 @@ final class Quota {
     return StoreFutures.refused(new Reason.NoSpace());
   }
 
+  /** Whether puts were refused of late, and a large one may still be. */
+  @OnLane("any")
+  boolean isRefusing() {
+    return refusals.hasRecent() && !fits(context.options().maxRequestBytes());
+  }
+
+  /** Warns if the store does not fit, or if an alarm refuses puts although it does. */
+  void warnAtStart(boolean isOverQuota) {
+    if (isOverQuota) {
+      warn(
+          "this member begins above its quota, so it refuses puts below the largest prefixes. At a"
+              + " tenth above, it raises the alarm NOSPACE for all members. If it is new or has"
+              + " another backend, restart it with a larger --quota-backend-bytes");
+    } else if (!alarms.list(Alarm.Kind.NOSPACE).isEmpty()) {
+      warn(
+          "the store fits into this member's quota, but the alarm NOSPACE still refuses all puts."
+              + " Run 'etcdctl alarm disarm' when it fits on all members");
+    }
+  }
+
   /** Logs a warning with the sizes. */
-  void warn(String message, Field... more) {
+  private void warn(String message, Field... more) {
     List<Field> fields = new ArrayList<>(List.of(more));
     fields.add(field("quota-size-bytes", quotaBytes));
     fields.add(field("current-db-size-bytes", account.usedBytes()));

@@ -44,9 +44,18 @@ final class Refusals {
     return count;
   }
 
+  synchronized boolean hasRecent() {
+    forgetOld();
+    return !recent.isEmpty();
+  }
+
   /** Reports only their number, because metrics need no login. */
   synchronized void reportPrefixes(MetricSink.Values gauge, String limit) {
-    recent.values().removeIf(times -> context.time().nanos() - times.refusedNanos() > REPORT_NANOS);
+    forgetOld();
     gauge.add(recent.size(), "limit", limit);
+  }
+
+  private void forgetOld() {
+    recent.values().removeIf(times -> context.time().nanos() - times.refusedNanos() > REPORT_NANOS);
   }
 }

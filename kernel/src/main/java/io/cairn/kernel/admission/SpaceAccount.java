@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.admission;
 
+import io.cairn.kernel.index.IndexRoot;
 import io.cairn.kernel.state.State;
 import io.cairn.kernel.state.StatePublisher;
 import io.cairn.kernel.state.StateStore;
@@ -82,9 +83,20 @@ public final class SpaceAccount {
       return state.index().putBytes() - committedPutBytes.getAsLong() + engine.size().inUseBytes();
     }
     Reading last = readingOf(state);
-    return last == null
-        ? retainedBytes()
-        : Math.min(retainedBytes(), last.bytes() + addedBytes(state) - last.receivedBytes());
+    if (last == null) {
+      return retainedBytes();
+    }
+    long inEngine = last.bytes() + addedBytes(state) - last.receivedBytes();
+    return Math.min(retainedBytes(), inEngine - deletionBytes(state.index(), inEngine));
+  }
+
+  /**
+   * Estimates what deletions take of the engine, so that a cleanup does not fill the store. A
+   * deletion takes at most its own size, and no more than an average record.
+   */
+  private static long deletionBytes(IndexRoot index, long inEngine) {
+    double part = (double) index.deletions() / Math.max(1, index.records());
+    return Math.min(index.deletionBytes(), (long) (inEngine * part));
   }
 
   boolean isCurrent() {
@@ -106,7 +118,7 @@ public final class SpaceAccount {
   }
 
   /** Grows by what each put or lease counts. */
-  long addedBytes(State state) {
+  private long addedBytes(State state) {
     return state.index().putBytes() + leaseBytes();
   }
 

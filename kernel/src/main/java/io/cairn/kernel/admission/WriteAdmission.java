@@ -20,6 +20,7 @@ import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.TxnRequest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
@@ -169,18 +170,21 @@ public final class WriteAdmission {
             isOver ? new PeerResponse.Refused(PeerRequest.Fits.REFUSAL) : new PeerResponse.Sound());
   }
 
-  /** Warns if the store does not fit. Call this method when the member has caught up. */
+  /** Warns if puts will be refused. Call this method when the member has caught up. */
   public void warnIfOverQuota() {
-    var _ =
-        isOverQuota()
-            .thenAccept(isOver -> {
-              if (isOver) {
-                quota.warn(
-                    "this member begins above its quota, so it refuses puts below the largest"
-                        + " prefixes. If it is new or has another backend, restart it with a larger"
-                        + " --quota-backend-bytes");
-              }
-            });
+    var _ = isOverQuota().thenAccept(quota::warnAtStart);
+  }
+
+  /** Names the limits at which this member refuses puts. The texts contain no key. */
+  public List<String> listReachedLimits() {
+    List<String> reached = new ArrayList<>();
+    if (quota.isRefusing()) {
+      reached.add("cairn: database space exceeded; puts below the largest prefixes are refused");
+    }
+    if (memory.isRefusing()) {
+      reached.add("cairn: the key index is full; puts below the largest prefixes are refused");
+    }
+    return reached;
   }
 
   private CompletableFuture<Boolean> isOverQuota() {

@@ -5,7 +5,6 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,10 +38,7 @@ public final class IndexCompaction {
   private final List<LeafPacking.Pass> packing;
   private final long compactRevision;
   private final int longFrom;
-
-  /** Takes what each dropped record has counted toward the size of the store. */
-  private final LongConsumer freed;
-
+  private final RecordCounts counts;
   private final PageRows rows = new PageRows(false);
 
   /** The key at which compaction continues; null once every key has been processed. */
@@ -70,8 +66,8 @@ public final class IndexCompaction {
       List<LeafPacking.Pass> packing,
       long compactRevision,
       int longFrom,
-      LongConsumer freed) {
-    this.freed = freed;
+      RecordCounts counts) {
+    this.counts = counts;
     this.slab = slab;
     this.editor = editor;
     this.history = history;
@@ -251,7 +247,7 @@ public final class IndexCompaction {
     if (put != null) {
       if (superseded) {
         dropped++;
-        freed.accept(RecordSize.counted(keyLength, rows.valueLength[i]));
+        counts.dropPut(RecordSize.counted(keyLength, rows.valueLength[i]));
         sink.dropped(put.record().modRevision(), put.record().sub(), false);
         rows.setColumns(i, 0, rows.mod[i], 0, rows.sub[i], 0, 0, 0);
       }
@@ -262,6 +258,7 @@ public final class IndexCompaction {
     boolean stays = rows.version[i] != 0 || rows.mod[i] >= compactRevision;
     if (!stays) {
       dropped++;
+      counts.addDeletions(-1, keyLength);
       sink.dropped(rows.mod[i], rows.sub[i], true);
     }
     return stays;
@@ -286,11 +283,13 @@ public final class IndexCompaction {
 
   private void drop(int id, int keyLength, DroppedRecords sink) {
     dropped++;
-    freed.accept(RecordSize.counted(keyLength, slab, id));
-    sink.dropped(
-        HistoryPages.main(slab, id),
-        HistoryPages.sub(slab, id),
-        HistoryPages.version(slab, id) == 0);
+    boolean isDeletion = HistoryPages.version(slab, id) == 0;
+    if (isDeletion) {
+      counts.addDeletions(-1, keyLength);
+    } else {
+      counts.dropPut(RecordSize.counted(keyLength, slab, id));
+    }
+    sink.dropped(HistoryPages.main(slab, id), HistoryPages.sub(slab, id), isDeletion);
     history.release(id);
   }
 }

@@ -313,6 +313,19 @@ public final class IndexCursor {
     return bytes;
   }
 
+  /** Counts all records of the current key. */
+  void addTo(RecordCounts counts) {
+    long row = Page.row(memory, base, index);
+    long deletions = Page.version(memory, base, row) == 0 ? 1 : 0;
+    long records = Page.isFolded(memory, base, row) ? 2 : 1;
+    for (int id = history(); id != 0; id = HistoryPages.link(slab, id)) {
+      records++;
+      deletions += HistoryPages.version(slab, id) == 0 ? 1 : 0;
+    }
+    counts.addPuts(records - deletions, recordBytes());
+    counts.addDeletions(deletions, keyLength());
+  }
+
   private long size() {
     return olderSize < 0 ? Page.recordSize(memory, base, Page.row(memory, base, index)) : olderSize;
   }

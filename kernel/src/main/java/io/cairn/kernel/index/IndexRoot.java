@@ -10,8 +10,10 @@ package io.cairn.kernel.index;
  * @param epoch the sequence number of this publication, starting at 1
  * @param leasedPage the root page of the tree of leased keys
  * @param putBytes the size of all puts that the index has had, by {@link RecordSize#counted}
- * @param putKeyBytes the same, by {@link KeyIndex#bytesOfKey}
  * @param freedBytes the part of {@code putBytes} that compactions have removed
+ * @param records how many puts and deletions no compaction has removed
+ * @param deletions how many of them are deletions
+ * @param deletionBytes what those would count as puts without a value
  */
 public record IndexRoot(
     int page,
@@ -20,8 +22,10 @@ public record IndexRoot(
     long epoch,
     int leasedPage,
     long putBytes,
-    long putKeyBytes,
-    long freedBytes) {
+    long freedBytes,
+    long records,
+    long deletions,
+    long deletionBytes) {
   /** What the records count toward the size of the store. */
   public long recordBytes() {
     return putBytes - freedBytes;

@@ -91,12 +91,9 @@ public final class IndexView implements IndexReader, AutoCloseable {
         .of(new IndexCursor(slab, root.page(), range, LATEST));
   }
 
-  /**
-   * Returns the index memory occupied by the keys that were deleted at {@code revision}. This
-   * method scans the whole index.
-   */
-  public long tombstoneBytes(long revision) {
-    return Tree.tombstoneBytes(slab, root.page(), revision);
+  /** Measures what deletions take of the index. This method scans the whole index. */
+  public DeletionCost deletionCost(long compactRevision) {
+    return DeletionCost.of(slab, root.page(), compactRevision);
   }
 
   /** Unpins the state. Must be called exactly once. */

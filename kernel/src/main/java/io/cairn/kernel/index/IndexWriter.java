@@ -32,10 +32,8 @@ public final class IndexWriter implements IndexReader {
   private final LeasedKeys leased;
   private final HistoryPages history;
   private final LeafPacking packing;
+  private final RecordCounts counts = new RecordCounts();
   private long newest;
-  private long putBytes;
-  private long putKeyBytes;
-  private long freedBytes;
 
   IndexWriter(
       KeyIndex index, PageSlab slab, TreeEditor editor, LeasedKeys leased, HistoryPages history) {
@@ -102,8 +100,7 @@ public final class IndexWriter implements IndexReader {
       Bytes key, long main, int sub, int valueLength, long lease, Replaced replaced) {
     InvariantViolation.check(!key.isEmpty(), "the key is not empty");
     newest = Math.max(newest, main);
-    putBytes += RecordSize.counted(key.length(), valueLength);
-    putKeyBytes += KeyIndex.bytesOfKey(key.length());
+    counts.addPuts(1, RecordSize.counted(key.length(), valueLength));
     byte[] array = key.array();
     int leaf = editor.descend(array, key.offset(), key.length());
     PageMemory s = slab.memory(leaf);
@@ -147,6 +144,7 @@ public final class IndexWriter implements IndexReader {
       return null;
     }
     newest = Math.max(newest, main);
+    counts.addDeletions(1, key.length());
     int owned = editor.descend(array, key.offset(), key.length());
     s = slab.memory(owned);
     b = PageSlab.base(owned);
@@ -219,13 +217,13 @@ public final class IndexWriter implements IndexReader {
   public IndexRoot publish(long revision) {
     InvariantViolation.check(revision >= newest, "a batch is published at its newest revision");
     newest = revision;
-    return index.publish(editor.root(), revision, putBytes, putKeyBytes, freedBytes);
+    return index.publish(editor.root(), revision, counts);
   }
 
   /** Counts the records of a tree that was loaded in bulk. */
   void countLoaded() {
     for (IndexCursor rows = scan(KeyRange.ALL, LATEST); rows.nextRow(); ) {
-      putBytes += rows.recordBytes();
+      rows.addTo(counts);
     }
   }
 
@@ -244,13 +242,7 @@ public final class IndexWriter implements IndexReader {
    */
   IndexCompaction compaction(long compactRevision, int longFrom) {
     return new IndexCompaction(
-        slab,
-        editor,
-        history,
-        packingPasses(),
-        compactRevision,
-        longFrom,
-        bytes -> freedBytes += bytes);
+        slab, editor, history, packingPasses(), compactRevision, longFrom, counts);
   }
 
   List<LeafPacking.Pass> packingPasses() {

@@ -25,6 +25,8 @@ public final class KeyIndex implements AutoCloseable {
   /** Gaps beyond this part of the index count toward the limit, because they do take memory. */
   private static final int GAPS_DIVISOR = 6;
 
+  private static final long FRUGAL_BYTES = 32 << 20;
+
   private final PageSlab slab = new PageSlab();
   private final Reclamation reclamation = new Reclamation(slab);
   private final TreeEditor editor = new TreeEditor(slab, reclamation);
@@ -61,8 +63,16 @@ public final class KeyIndex implements AutoCloseable {
   public KeyIndex(long limitBytes) {
     this.limitBytes = limitBytes;
     this.admittedBytes = limitBytes;
-    published = new IndexRoot(editor.root(), 0, 0, reclamation.batch(), leased.root(), 0, 0, 0);
+    published =
+        new IndexRoot(editor.root(), 0, 0, reclamation.batch(), leased.root(), 0, 0, 0, 0, 0);
     reclamation.nextBatch();
+  }
+
+  /**
+   * An empty index that spends time to save memory, for a tool that must fit where a member does.
+   */
+  public static KeyIndex frugal() {
+    return new KeyIndex(FRUGAL_BYTES);
   }
 
   /** Returns the single writer of this index. */
@@ -86,7 +96,7 @@ public final class KeyIndex implements AutoCloseable {
     return published;
   }
 
-  IndexRoot publish(int page, long revision, long putBytes, long putKeyBytes, long freedBytes) {
+  IndexRoot publish(int page, long revision, RecordCounts counts) {
     long alive = Tree.alive(slab, page);
     IndexRoot root =
         new IndexRoot(
@@ -95,9 +105,11 @@ public final class KeyIndex implements AutoCloseable {
             alive,
             reclamation.batch(),
             leased.root(),
-            putBytes,
-            putKeyBytes,
-            freedBytes);
+            counts.putBytes,
+            counts.freedBytes,
+            counts.records,
+            counts.deletions,
+            counts.deletionBytes);
     published = root;
     reclamation.nextBatch();
     long bytes = writtenBytes();

@@ -57,27 +57,6 @@ final class Tree {
   }
 
   /**
-   * Estimates the bytes occupied by tombstones that were written at {@code revision}, in the
-   * subtree under {@code page}.
-   */
-  static long tombstoneBytes(PageSlab slab, int page, long revision) {
-    PageMemory s = slab.memory(page);
-    long b = PageSlab.base(page);
-    int count = Page.count(s, b);
-    long bytes = 0;
-    for (int i = 0; i < count; i++) {
-      long row = Page.row(s, b, i);
-      if (Page.isInner(s, b)) {
-        bytes += tombstoneBytes(slab, Page.child(s, row), revision);
-      } else if (Page.version(s, b, row) == 0 && Page.mod(s, b, row) == revision) {
-        int tail = PageKeys.hasTail(s, row) ? PageKeys.tailLength(s, b, row) : 0;
-        bytes += Page.SIZE / count + (long) Math.ceilDiv(tail, Page.SIZE) * Page.SIZE;
-      }
-    }
-    return bytes;
-  }
-
-  /**
    * A leaf page and the upper bound of its keys.
    *
    * @param fence the smallest key that the next leaf may hold; null after the last leaf

@@ -2,6 +2,7 @@
 package io.cairn.kernel.maintenance;
 
 import io.cairn.kernel.admission.SpaceAccount;
+import io.cairn.kernel.admission.WriteAdmission;
 import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.cluster.PeerHealth;
@@ -55,6 +56,7 @@ public final class MaintenanceFacade implements MaintenanceService {
       MemberRegistry members,
       PeerHealth health,
       SpaceAccount account,
+      WriteAdmission admission,
       Supplier<CompletableFuture<Void>> compacted,
       Lane reclaimLane,
       RequestMetrics metrics) {}
@@ -180,7 +182,8 @@ public final class MaintenanceFacade implements MaintenanceService {
             state.appliedIndex(),
             memberStatus.isLearner(),
             parts.members().membership().downgradeTarget(),
-            parts.alarms().list(Alarm.Kind.NONE)));
+            parts.alarms().list(Alarm.Kind.NONE),
+            parts.admission().listReachedLimits()));
   }
 
   @Override

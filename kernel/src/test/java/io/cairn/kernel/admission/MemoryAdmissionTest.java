@@ -80,6 +80,22 @@ final class MemoryAdmissionTest {
     assertThat(world.logged).anyMatch(line -> line.matches(".*memory limit.*/queue/.*"));
   }
 
+  @Test
+  void restartsGiveNoNewReserve() {
+    IntFunction<PutRequest> tenants = i -> put("/" + i % 30 + "/" + i + "k".repeat(200), 0);
+    int created = 0;
+
+    for (int start = 0; start < 20; start++) {
+      int first = created;
+      created += fill(i -> tenants.apply(first + i));
+      assertThat(world.done(world.kernel().maintenance().status(Caller.LOCAL)).reachedLimits())
+          .hasSize(1);
+      world.crash(world.engine().commits());
+    }
+
+    assertThat(created * 200L).isLessThan(LIMIT + LIMIT / 32);
+  }
+
   /** Kubernetes needs a put for each compaction. */
   @Test
   void scatteredDeletionsStopNoSmallPrefix() {
@@ -102,9 +118,11 @@ final class MemoryAdmissionTest {
                   Caller.LOCAL, new DeleteRequest(KeyRange.single(puts.apply(i).key()), false)));
     }
 
-    assertThat(index().chargedBytes()).isGreaterThan(limit + limit / 32);
+    long cleaned = index().chargedBytes();
+    assertThat(cleaned).isGreaterThan(limit + limit / 32);
     assertThat(isAdmitted(puts.apply(created))).isFalse();
-    assertThat(fill(_ -> put("compact_rev_key", 0))).isBetween(100, 200);
+    assertThat(fill(_ -> put("compact_rev_key", 0))).isGreaterThan(100);
+    assertThat(index().chargedBytes()).isLessThan(cleaned + limit / 16);
   }
 
   @Test

@@ -259,19 +259,90 @@ final class QuotaTest {
     assertThat(fillSlowly(created)).isGreaterThan(created * 14 / 10);
   }
 
-  /** An engine grows by the deletions before it shrinks. Another backend begins larger. */
   @Test
-  void excessThatNoPutHasCausedStopsOnlyLargePrefixesAndRaisesNoAlarm() {
+  void deletionsDoNotFillACompressingEngine() {
+    world.engine().compress(2);
+    int created = fill(i -> put("/queue/%08d".formatted(i) + "k".repeat(200), 0));
+    double full = percentUsed();
+
+    delete("/queue/");
+
+    assertThat(created).isGreaterThan(2000);
+    assertThat(percentUsed()).isBetween(full - 10, full + 1);
+    assertThat(admits("compact_rev_key", 1)).isTrue();
+    assertThat(alarms()).isEmpty();
+  }
+
+  @Test
+  void memberAboveTheWholeReserveRaisesTheAlarm() {
     world.engine().compress(3);
-    int created = fillSlowly(0);
+    fillSlowly(0);
 
     world.engine().compress(2);
 
     assertThat(percentUsed()).isGreaterThan(140);
-    assertThat(admits("/queue/" + created, LARGE)).isFalse();
-    assertThat(admits("/queue/0", LARGE)).isFalse();
-    assertThat(fill(_ -> put("/app/leader", 100))).isBetween(100, (int) QUOTA / 10 / 100);
-    assertThat(alarms()).isEmpty();
+    assertThat(admits("/app/leader", 100)).isFalse();
+    assertThat(alarms()).hasSize(1);
+  }
+
+  @Test
+  void restartsGiveNoNewReserve() {
+    IntFunction<PutRequest> tenants = i -> put("/tenant-" + i % 30 + "/" + i, LARGE);
+    int created = fill(tenants);
+
+    world.crash(world.engine().commits());
+
+    assertThat(fill(i -> tenants.apply(created + i))).isZero();
+    assertThat(percentUsed()).isBetween(109.0, 110.0);
+  }
+
+  @Test
+  void compactionsGiveTheReserveBack() {
+    fill(_ -> put("/queue/a", LARGE));
+    compact();
+    fill(i -> put("/queue/" + i, LARGE));
+
+    for (int i = 0; i < 100; i++) {
+      assertThat(admits("/app/heartbeat", LARGE)).isTrue();
+      compact();
+    }
+  }
+
+  @Test
+  void prefixesFollowTheShapeOfTheKeys() {
+    fill(i -> put("db/meta/" + (i % 5 < 3 ? "segments/" : "indexes/") + i, LARGE));
+
+    assertThat(admits("db/meta/session/node", LARGE)).isTrue();
+    assertThat(warnings()).singleElement().asString().contains("db/meta/segments/");
+  }
+
+  @Test
+  void clientThatFillsManyDeepPrefixesGetsNoneOfTheReserve() {
+    fill(i -> put("/registry/maps/namespace-" + i % 4 + "/" + i, LARGE));
+
+    assertThat(percentUsed()).isLessThan(101);
+  }
+
+  @Test
+  void statusTellsOfRefusalsUntilSpaceReturns() {
+    fill(i -> put("/queue/" + i, LARGE));
+    assertThat(status().reachedLimits()).singleElement().asString().contains("space exceeded");
+
+    delete("/queue/");
+    compact();
+
+    assertThat(status().reachedLimits()).isEmpty();
+  }
+
+  @Test
+  void startNamesAnAlarmThatIsNoLongerNeeded() {
+    addLearner();
+    world.raise(new Alarm(KernelWorld.MEMBER, Alarm.Kind.NOSPACE));
+
+    world.crash(world.engine().commits());
+    world.time.passMillis(1000);
+
+    assertThat(world.logged).filteredOn(line -> line.contains("alarm disarm")).hasSize(1);
   }
 
   @Test

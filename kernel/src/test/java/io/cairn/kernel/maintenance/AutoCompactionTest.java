@@ -188,7 +188,7 @@ final class AutoCompactionTest {
         revision,
         1,
         -1,
-        new IndexRoot(0, revision, 0, 1, 0, 0, 0, 0),
+        new IndexRoot(0, revision, 0, 1, 0, 0, 0, 0, 0, 0),
         new RecentLog(revision, 1 << 20).published(),
         STORE);
   }

@@ -64,6 +64,11 @@ final class ObservedProcess implements SimulatedServer.Owner, Naming {
   }
 
   @Override
+  public long quotaBytes() {
+    return cluster.quotaBytes();
+  }
+
+  @Override
   public String resolve(String host) {
     return host;
   }

@@ -55,6 +55,7 @@ public final class SimulatedCluster {
   private long scrubNanos;
   private @Nullable InvariantFailure found;
   private @Nullable SimulatedArchive archive;
+  private long quotaBytes;
 
   /** Creates a cluster whose founders have IDs from 1 upwards. None of them is started. */
   public SimulatedCluster(int size, Knobs knobs, Parts parts, Rng rng) {
@@ -242,6 +243,15 @@ public final class SimulatedCluster {
   /** Starts every member. */
   public void start() {
     members.values().forEach(SimulatedMember::start);
+  }
+
+  /** Gives the members a quota. Call this method before {@link #start}. */
+  public void limitQuota(long bytes) {
+    quotaBytes = bytes;
+  }
+
+  long quotaBytes() {
+    return quotaBytes;
   }
 
   /** Makes the members write an archive. It must be called before they start. */

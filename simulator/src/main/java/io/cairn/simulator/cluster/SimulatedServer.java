@@ -66,6 +66,11 @@ public final class SimulatedServer implements MemberHost {
     /** Called before consensus starts. {@code joins} tells whether peers have supplied the id. */
     void opened(Kernel kernel, boolean joins);
 
+    /** The quota, or 0 for the default. */
+    default long quotaBytes() {
+      return 0;
+    }
+
     default boolean allowsProbe(String site) {
       return true;
     }
@@ -264,7 +269,7 @@ public final class SimulatedServer implements MemberHost {
         self.memberId(),
         REQUEST_BYTES + Math.max(knobs.longestValueBytes(), knobs.segmentBytes() / 8),
         TXN_OPERATIONS_MAX,
-        0,
+        owner.quotaBytes(),
         knobs.electionMillis(),
         knobs.requestMillis(),
         false,

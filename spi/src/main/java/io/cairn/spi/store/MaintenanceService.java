@@ -23,6 +23,7 @@ public interface MaintenanceService {
    * @param learner whether the member is a learner
    * @param downgradeTarget the target version of a running downgrade, empty if there is none
    * @param alarms the alarms raised
+   * @param reachedLimits describes each limit at which the member refuses puts without an alarm
    */
   record Status(
       ResponseHeader header,
@@ -34,7 +35,34 @@ public interface MaintenanceService {
       long raftAppliedIndex,
       boolean learner,
       String downgradeTarget,
-      List<Alarm> alarms) {}
+      List<Alarm> alarms,
+      List<String> reachedLimits) {
+    /** The status of a member that has reached no limit. */
+    public Status(
+        ResponseHeader header,
+        long dbSize,
+        long dbSizeInUse,
+        long dbSizeQuota,
+        long leader,
+        long raftIndex,
+        long raftAppliedIndex,
+        boolean learner,
+        String downgradeTarget,
+        List<Alarm> alarms) {
+      this(
+          header,
+          dbSize,
+          dbSizeInUse,
+          dbSizeQuota,
+          leader,
+          raftIndex,
+          raftAppliedIndex,
+          learner,
+          downgradeTarget,
+          alarms,
+          List.of());
+    }
+  }
 
   /** A hash over the whole database. */
   record Hash(ResponseHeader header, int hash) {}
