@@ -110,7 +110,7 @@ public final class Backup {
 
   /** Measures a range. This needs as much off-heap memory as a member's key index. */
   public Footprint measure(Footprint.Request request) throws IOException {
-    try (KeyIndex index = new KeyIndex()) {
+    try (KeyIndex index = KeyIndex.frugal()) {
       var _ = new HistoryEntries(this).load(index);
       try (IndexView keys = index.view()) {
         return FootprintReader.read(keys, request);

@@ -28,7 +28,7 @@ public record BackupHash(int hash, long hashRevision, long compactRevision) {
    */
   public static BackupHash of(Backup backup, long wanted) throws IOException {
     long compacted = backup.compaction().compactRevision();
-    try (KeyIndex index = new KeyIndex()) {
+    try (KeyIndex index = KeyIndex.frugal()) {
       HistoryEntries history = new HistoryEntries(backup);
       var _ = history.load(index);
       long newest = Math.max(history.newest(), compacted);

@@ -33,7 +33,7 @@ public record BackupStatus(int hash, long revision, long keys, long bytes, Strin
         update(crc, entries.value());
       }
     }
-    try (KeyIndex index = new KeyIndex()) {
+    try (KeyIndex index = KeyIndex.frugal()) {
       HistoryEntries history = new HistoryEntries(backup);
       long alive = history.load(index).alive();
       return new BackupStatus(

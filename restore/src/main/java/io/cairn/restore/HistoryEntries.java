@@ -68,6 +68,9 @@ final class HistoryEntries {
     IndexLoader loader = index.loader(1);
     try (IndexLoader.Partition keys = loader.partition(0)) {
       while (next()) {
+        if (loader.isCrowded()) {
+          keys.consolidate();
+        }
         keys.add(content, at.main(), at.sub(), at.tombstone());
       }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.archive.replay;
 
+import io.cairn.kernel.index.HistoryTrimmer;
 import io.cairn.kernel.index.IndexLoader;
 import io.cairn.kernel.index.IndexView;
 import io.cairn.kernel.index.KeyIndex;
@@ -19,7 +20,6 @@ import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
-import io.cairn.spi.store.KeyValue;
 import io.cairn.spi.store.KeyValueFormat;
 import java.io.IOException;
 import java.util.List;
@@ -51,20 +51,33 @@ public final class ArchivedState implements AutoCloseable {
    */
   static ArchivedState read(Supplier<Replay> passes) throws IOException {
     Replay replay = passes.get();
-    KeyIndex index = new KeyIndex();
+    KeyIndex index = KeyIndex.frugal();
     try {
+      long base = replay.revision();
+      boolean hasRecord = replay.next();
       IndexLoader loader = index.loader(1);
       try (IndexLoader.Partition keys = loader.partition(0)) {
-        while (replay.next()) {
+        for (; hasRecord && replay.at().main() <= base; hasRecord = replay.next()) {
           if (loader.isCrowded()) {
             keys.consolidate();
           }
           RevisionKey at = replay.at();
-          KeyValue kv = KeyValueFormat.decode(replay.record());
-          keys.add(kv, at.main(), at.sub(), at.tombstone());
+          keys.add(KeyValueFormat.decode(replay.record()), at.main(), at.sub(), at.tombstone());
         }
       }
-      var _ = loader.finish(replay.revision());
+      var _ = loader.finish(base);
+      // The deltas include what the store has long compacted, so its compactions are repeated.
+      HistoryTrimmer trimmer = new HistoryTrimmer(index);
+      for (; hasRecord; hasRecord = replay.next()) {
+        RevisionKey at = replay.at();
+        trimmer.trim(replay.compactRevision(), at.main());
+        Bytes key = KeyValueFormat.key(replay.record());
+        var _ =
+            at.tombstone()
+                ? index.writer().tombstone(key, at.main(), at.sub())
+                : index.writer().put(key, at.main(), at.sub());
+      }
+      var _ = index.writer().publish(replay.revision());
       return new ArchivedState(passes, replay, index);
     } catch (IOException | RuntimeException e) {
       index.close();
@@ -85,6 +98,11 @@ public final class ArchivedState implements AutoCloseable {
   /** The time at which the cluster was in this state, accurate to a tenth of a second. */
   public long millis() {
     return checked.millis();
+  }
+
+  /** The memory of the key index. */
+  public long indexBytes() {
+    return index.usedBytes();
   }
 
   /** The number of keys. */

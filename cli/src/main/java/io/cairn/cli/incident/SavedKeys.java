@@ -2,6 +2,7 @@
 package io.cairn.cli.incident;
 
 import io.cairn.cli.snapshot.ScratchFile;
+import io.cairn.kernel.index.HistoryTrimmer;
 import io.cairn.kernel.index.IndexCursor;
 import io.cairn.kernel.index.IndexReader;
 import io.cairn.kernel.index.KeyIndex;
@@ -28,7 +29,8 @@ import java.util.stream.Stream;
 @OnLane("caller")
 final class SavedKeys implements Iterable<KeyValue>, AutoCloseable {
   private final FileChannel file;
-  private final KeyIndex index = new KeyIndex();
+  private final KeyIndex index = KeyIndex.frugal();
+  private final HistoryTrimmer trimmer = new HistoryTrimmer(index);
   private long end = 1;
 
   SavedKeys(Path directory) throws IOException {
@@ -37,6 +39,7 @@ final class SavedKeys implements Iterable<KeyValue>, AutoCloseable {
 
   /** Adds a key, or replaces it. */
   void put(KeyValue kv) {
+    trimmer.trim(end, end);
     ByteBuffer record = KeyValueFormat.encode(kv).asByteBuffer();
     var _ = index.writer().put(kv.key(), end, 0, record.remaining(), 0);
     try {
