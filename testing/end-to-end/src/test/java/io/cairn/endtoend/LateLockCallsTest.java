@@ -10,6 +10,7 @@ import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValueFormat;
 import io.cairn.spi.store.KvService;
+import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.store.TxnRequest;
@@ -64,11 +65,11 @@ final class LateLockCallsTest {
     Bytes name = Bytes.utf8("waiting");
     long lease = grant();
     Bytes holder = await(locks.lock(Caller.LOCAL, name, grant())).key();
-    CompletableFuture<TxnRequest> entry = new CompletableFuture<>();
-    var _ = cutOff(entry).lock(Caller.LOCAL, name, lease);
     var waiting = locks.lock(Caller.LOCAL, name, lease);
 
-    long written = await(store.kv().txn(Caller.LOCAL, await(entry))).header().revision();
+    Bytes key = Bytes.utf8("waiting/" + Long.toHexString(lease));
+    PutRequest late = new PutRequest(key, Bytes.EMPTY, lease, false, true, false);
+    long written = await(store.kv().put(Caller.LOCAL, late)).header().revision();
     var _ = await(locks.unlock(Caller.LOCAL, holder));
 
     assertThat(readModRevision(await(waiting).key())).isGreaterThan(written);
