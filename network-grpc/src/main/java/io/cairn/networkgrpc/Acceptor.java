@@ -36,7 +36,50 @@ final class Acceptor {
     this.environment = environment;
     this.table = table;
     this.handshakeValidator =
-        new HandshakeValidator(environment.self(), table, environment.callbacks());
+        new HandshakeValidator(
+            environment.self(), table, environment.callbacks(), environment.key());
+  }
+
+  /**
+   * Runs {@code next}, which accepts or rejects the stream. If the caller claims to be a member but
+   * its key is unknown, this first asks at that member's peer URL.
+   */
+  void identify(Http2Stream stream, List<HeaderField> headers, String address, Runnable next) {
+    Peer peer = findClaimed(headers);
+    String key = HeaderField.find(headers, ClusterKey.KEY);
+    if (peer == null || handshakeValidator.isProven(peer.id(), key)) {
+      next.run();
+      return;
+    }
+    Runnable resume =
+        () -> {
+          if (!stream.isClosed()) {
+            next.run();
+          } else if (!handshakeValidator.isProven(peer.id(), key)) {
+            refuse(
+                stream,
+                address,
+                Long.toHexString(peer.id()),
+                handshakeValidator.unproven(peer.id()));
+          }
+        };
+    var _ = peer.keys().inquire().thenRun(() -> environment.loop().execute(resume));
+  }
+
+  private @Nullable Peer findClaimed(List<HeaderField> headers) {
+    try {
+      Handshake handshake = PeerMethods.handshakeIn(headers, "");
+      return handshake.clusterId() == environment.self().clusterId()
+          ? handshakeValidator.findListed(handshake.from())
+          : null;
+    } catch (MalformedInput _) {
+      return null; // The stream is rejected next.
+    }
+  }
+
+  /** The header by which a caller recognizes this member's keys. */
+  HeaderField keyHashes() {
+    return environment.key().hashes();
   }
 
   /**
@@ -102,10 +145,15 @@ final class Acceptor {
       refuse(stream, address, address, new Rejection(Refusal.UNINTELLIGIBLE, e.reason()));
       return null;
     }
-    Rejection rejection = handshakeValidator.judge(handshake);
+    String key = HeaderField.find(headers, ClusterKey.KEY);
+    Rejection rejection = handshakeValidator.judge(handshake, key);
     if (rejection != null) {
       refuse(stream, address, Long.toHexString(handshake.from()), rejection);
       return null;
+    }
+    if (key != null) {
+      environment.key().adoptIfOlder(key);
+      Optional.ofNullable(table.find(handshake.from())).ifPresent(peer -> peer.keys().proven());
     }
     return handshake;
   }
@@ -116,11 +164,10 @@ final class Acceptor {
   }
 
   /**
-   * Limits how much input is buffered for callers that are not in the member list. The limit is
-   * needed because any client can claim to be a member. Together, these callers may buffer only as
-   * much as a single stream. If new data on the stream {@code grown} takes them over the limit,
-   * their other streams are closed as needed. A caller that stalls in the middle of a batch
-   * therefore cannot block a real member.
+   * Limits how much input is buffered for callers that are not in the member list. Together, these
+   * callers may buffer only as much as a single stream. If new data on the stream {@code grown}
+   * takes them over the limit, their other streams are closed as needed. A caller that stalls in
+   * the middle of a batch therefore cannot block a real member.
    */
   private void limitUnknownCallers(Inbound grown) {
     if (!table.isUnknown(grown.peer())) {

@@ -2,6 +2,7 @@
 package io.cairn.networkgrpc;
 
 import io.cairn.http2.ErrorCode;
+import io.cairn.http2.HeaderField;
 import io.cairn.http2.Http2Stream;
 import io.cairn.http2.grpc.GrpcHeaders;
 import io.cairn.http2.grpc.MessageBuffer;
@@ -72,8 +73,8 @@ final class BatchStream implements Http2Stream.Listener {
   }
 
   /** Sends {@code message} as the whole response to a call. */
-  static void respond(Http2Stream stream, Bytes message) {
-    stream.writeHeaders(GrpcHeaders.RESPONSE);
+  static void respond(Http2Stream stream, Bytes message, HeaderField... metadata) {
+    stream.writeHeaders(GrpcHeaders.response(metadata));
     send(stream, List.of(Frame.message(message)));
     stream.writeTrailers(GrpcHeaders.SUCCESS);
   }

@@ -39,7 +39,10 @@ final class CallBack implements OutgoingCall.Listener {
     this.peer = peer;
     this.channel = channel;
     List<HeaderField> headers =
-        List.of(PeerMethods.hello(environment.handshakeFor(peer.id())), PeerMethods.CALLS_BACK);
+        List.of(
+            PeerMethods.hello(environment.handshakeFor(peer.id())),
+            environment.key().presented(),
+            PeerMethods.CALLS_BACK);
     this.call = environment.dialer().call(url, address, PeerMethods.of(channel), headers, this);
   }
 

@@ -68,7 +68,10 @@ final class ConnectionAttempt implements LinkStream, OutgoingCall.Listener {
     this.addresses = addresses;
     this.address = target.choose(addresses);
     List<HeaderField> headers =
-        List.of(PeerMethods.hello(handshake), PeerMethods.OFFERS_TO_CALL_BACK);
+        List.of(
+            PeerMethods.hello(handshake),
+            environment.key().presented(),
+            PeerMethods.OFFERS_TO_CALL_BACK);
     this.call = environment.dialer().call(url, address, path, headers, this);
     long silenceMillis = environment.options().silenceMillis();
     this.deadline = after(TimeUnit.MILLISECONDS.toNanos(timeoutMillis()), this::expired);

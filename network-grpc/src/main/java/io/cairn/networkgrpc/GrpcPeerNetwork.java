@@ -25,6 +25,7 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,6 +61,7 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
   private static final int INQUIRIES_MAX = 64;
+  private static final String KEY_FILE = "member/PEER-KEY";
 
   private final PeerNetworkOptions options;
   private final Scheduler scheduler;
@@ -68,6 +70,7 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
   private final EventLog log;
   private final ProcessExit exit;
   private final PeerTls tls;
+  private final ClusterKey key;
   private final @Nullable PeerHttpEndpoints pages;
   private final Callbacks callbacks = new Callbacks();
   private final PeerTable table = new PeerTable();
@@ -91,6 +94,21 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
       ProcessExit exit,
       Optional<TlsProvider> tls,
       Optional<PeerHttpEndpoints> pages) {
+    this(options, scheduler, time, rng, log, exit, tls, pages, null);
+  }
+
+  /** Creates a network that keeps the cluster's key in {@code keyFile}. */
+  GrpcPeerNetwork(
+      PeerNetworkOptions options,
+      Scheduler scheduler,
+      TimeSource time,
+      Rng rng,
+      EventLog log,
+      ProcessExit exit,
+      Optional<TlsProvider> tls,
+      Optional<PeerHttpEndpoints> pages,
+      @Nullable Path keyFile) {
+    this.key = new ClusterKey(keyFile, scheduler, time, log);
     this.pages = pages.orElse(null);
     this.options = options;
     this.scheduler = scheduler;
@@ -123,7 +141,8 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
         server.log(),
         server.get(ProcessExit.class),
         server.find(TlsProvider.class),
-        pages);
+        pages,
+        server.settings().dataDirectory().resolve(KEY_FILE));
   }
 
   /**
@@ -172,6 +191,7 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
       if (started != null) {
         throw new IllegalStateException("the peer network is already started");
       }
+      key.load();
       NetworkLoop running = requireLoop();
       PeerEnvironment environment =
           new PeerEnvironment(
@@ -181,6 +201,7 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
               new Dialer(running, options, tls),
               namesOn(running),
               callbacks,
+              key,
               scheduler,
               time,
               rng.split("peer-network"),
@@ -246,6 +267,7 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
       listening.stop();
     }
     running.stop();
+    key.awaitSaved();
   }
 
   @Override
@@ -412,7 +434,8 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
     }
     var _ = response.whenComplete((result, failure) -> inquiries.decrementAndGet());
     PeerProbe.Request request =
-        new PeerProbe.Request(new Dialer(running, options, tls), scheduler, running, path, headers);
+        new PeerProbe.Request(
+            new Dialer(running, options, tls), scheduler, running, path, headers, _ -> {});
     running.execute(() ->
         lookup.find(
             address,

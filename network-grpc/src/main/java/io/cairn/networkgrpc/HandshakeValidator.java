@@ -2,6 +2,7 @@
 package io.cairn.networkgrpc;
 
 import io.cairn.spi.network.PeerNetwork.Refusal;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Validates the remote member's handshake, and decides whether to accept the stream. */
@@ -9,8 +10,10 @@ final class HandshakeValidator {
   private final PeerIdentity self;
   private final PeerTable table;
   private final Callbacks callbacks;
+  private final ClusterKey own;
 
-  HandshakeValidator(PeerIdentity self, PeerTable table, Callbacks callbacks) {
+  HandshakeValidator(PeerIdentity self, PeerTable table, Callbacks callbacks, ClusterKey own) {
+    this.own = own;
     this.self = self;
     this.table = table;
     this.callbacks = callbacks;
@@ -20,7 +23,7 @@ final class HandshakeValidator {
    * Returns the reason to reject the sender of {@code handshake}, or null if the sender is
    * accepted.
    */
-  @Nullable Rejection judge(Handshake handshake) {
+  @Nullable Rejection judge(Handshake handshake, @Nullable String key) {
     if (handshake.clusterId() != self.clusterId()) {
       return new Rejection(
           Refusal.OTHER_CLUSTER,
@@ -39,9 +42,13 @@ final class HandshakeValidator {
     if (table.isForgotten(handshake.from())) {
       return removed(handshake.from());
     }
+    // The gate records what it sees, so only members get that far.
+    if (!isProven(handshake.from(), key)) {
+      return unproven(handshake.from());
+    }
     // The gate must not see a rival, because it would then take the original for an older copy.
-    Peer peer = table.find(handshake.from());
-    if (peer != null && !table.isUnknown(peer)) {
+    Peer peer = findListed(handshake.from());
+    if (peer != null) {
       Rejection ofRival = peer.rejectionOfRival(MemberIncarnation.of(handshake));
       if (ofRival != null) {
         return ofRival;
@@ -51,6 +58,40 @@ final class HandshakeValidator {
         callbacks.gate.refuses(
             handshake.from(), handshake.incarnation(), handshake.boot(), handshake.evidence());
     return reason == null ? null : new Rejection(Refusal.UNWELCOME, reason);
+  }
+
+  /** Whether a caller that presents {@code key} is a member. */
+  boolean isProven(long member, @Nullable String key) {
+    Peer peer = findListed(member);
+    if (key != null) {
+      return own.isOwn(key) || (peer != null && peer.keys().contains(key));
+    }
+    // During an upgrade, a member that this one has not heard of may lead.
+    return peer != null
+        ? peer.keys().predatesKeys()
+        : Stream.of(table.all())
+            .anyMatch(each -> each.keys().predatesKeys() && !table.isUnknown(each));
+  }
+
+  /** The peer with this id, if it is in the member list. */
+  @Nullable Peer findListed(long member) {
+    Peer peer = table.find(member);
+    return peer == null || table.isUnknown(peer) ? null : peer;
+  }
+
+  /** Creates the rejection of a caller that has not proven to be {@code member}. */
+  Rejection unproven(long member) {
+    Peer peer = findListed(member);
+    String cause =
+        peer == null
+            ? "it is not in this member's list"
+            : peer.keys().failure().isEmpty()
+                ? "another process responds at its peer URL"
+                : "it must first be reached at its peer URL, but " + peer.keys().failure();
+    return new Rejection(
+        Refusal.OTHER_MEMBER,
+        "the caller lacks the cluster's key, and is not taken for member %x: %s"
+            .formatted(member, cause));
   }
 
   /** Creates the rejection that is sent to a removed member. */

@@ -101,7 +101,8 @@ final class Inbound implements BatchStream.Receiver {
   void open(List<HeaderField> request) {
     offersToCallBack = PeerMethods.has(request, PeerMethods.OFFERS_TO_CALL_BACK);
     stream.writeHeaders(
-        GrpcHeaders.response(PeerMethods.hello(environment.handshakeFor(peer.id()))));
+        GrpcHeaders.response(
+            PeerMethods.hello(environment.handshakeFor(peer.id())), environment.key().hashes()));
     isOpened = true;
   }
 

@@ -31,11 +31,13 @@ final class JoinCall {
    * Passes the request in {@code headers} to {@code responder}, and sends the response.
    *
    * @param caller the identity from the caller's verified certificate; null if there is none
+   * @param mayBeClient whether that certificate may be a client's
    */
   static void serve(
       Http2Stream stream,
       List<HeaderField> headers,
       @Nullable TlsIdentity caller,
+      boolean mayBeClient,
       PeerNetwork.JoinResponder responder,
       NetworkLoop loop) {
     String text = HeaderField.find(headers, PeerMethods.JOIN_REQUEST);
@@ -48,7 +50,7 @@ final class JoinCall {
     }
     var _ =
         responder
-            .respond(url -> caller != null && isValidFor(caller, url), request)
+            .respond(url -> caller != null && isValidFor(caller, url), mayBeClient, request)
             .whenComplete((response, failure) ->
                 loop.execute(() -> {
                   if (failure != null) {

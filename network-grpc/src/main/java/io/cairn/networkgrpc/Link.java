@@ -300,6 +300,7 @@ final class Link {
       return;
     }
     connectionAttempt.established();
+    peer.keys().learn(headers);
     exit.responded(connectionAttempt.address());
     peer.reached();
     up(connectionAttempt, handshake);

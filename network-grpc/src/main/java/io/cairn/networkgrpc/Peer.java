@@ -31,6 +31,7 @@ final class Peer {
   private final PeerEnvironment environment;
   private final Map<Channel, Link> links = new EnumMap<>(Channel.class);
   private final PendingRequests pendingRequests;
+  private final KeysOfPeer keys;
   private final Map<Channel, Inbound> inbounds = new EnumMap<>(Channel.class);
   private final Map<Channel, CallBack> callBacks = new EnumMap<>(Channel.class);
   private final Consumer<Peer> whenUnheard;
@@ -77,6 +78,7 @@ final class Peer {
     this.disconnectedSince = environment.time().nanos();
     this.whenUnheard = whenUnheard;
     this.pendingRequests = new PendingRequests(environment);
+    this.keys = new KeysOfPeer(environment);
     for (Channel channel : Channel.values()) {
       links.put(channel, new Link(environment, this, channel));
     }
@@ -105,6 +107,10 @@ final class Peer {
   /** The open streams from the member. */
   List<Inbound> inbounds() {
     return List.copyOf(inbounds.values());
+  }
+
+  KeysOfPeer keys() {
+    return keys;
   }
 
   PendingRequests requests() {
@@ -140,6 +146,7 @@ final class Peer {
   /** Sets the addresses of the member; invalid ones are reported and skipped. */
   void reach(List<String> urls) {
     List<PeerUrl> usable = usable(urls);
+    keys.reach(usable);
     for (Link link : links.values()) {
       link.reach(usable);
     }

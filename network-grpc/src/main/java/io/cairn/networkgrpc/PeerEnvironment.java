@@ -21,6 +21,7 @@ record PeerEnvironment(
     Dialer dialer,
     NameLookup names,
     Callbacks callbacks,
+    ClusterKey key,
     Scheduler scheduler,
     TimeSource time,
     Rng rng,

@@ -181,28 +181,41 @@ final class PeerListener {
       Acceptor present = acceptor;
       Bytes early = callbacks.descriptionUntilStart;
       if (present == null && early != null && PeerMethods.DESCRIBE.equals(path)) {
-        BatchStream.respond(stream, early);
+        BatchStream.respond(stream, early, ClusterKey.NO_HASHES);
       } else if (present == null) {
         stream.writeTrailers(
             GrpcHeaders.trailersOnly(Status.UNAVAILABLE.withDescription("the member is starting")));
-      } else if (channel != null && PeerMethods.has(headers, PeerMethods.CALLS_BACK)) {
-        if (present.acceptCallBack(channel, connection, stream, headers, address)) {
-          callBack = stream;
-        }
       } else if (channel != null) {
-        streams.removeIf(Inbound::isClosed);
-        present.accept(channel, stream, headers, address).ifPresent(streams::add);
+        present.identify(stream, headers, address, () -> accept(present, channel, stream, headers));
       } else if (PeerMethods.DESCRIBE.equals(path)) {
         // The request is not read, because it is always the same.
-        BatchStream.respond(stream, callbacks.description.get());
+        BatchStream.respond(stream, callbacks.description.get(), present.keyHashes());
       } else if (PeerMethods.JOIN.equals(path)) {
         JoinCall.serve(
-            stream, headers, TlsGate.identityOf(connection), callbacks.joinResponder, loop);
+            stream,
+            headers,
+            TlsGate.identityOf(connection),
+            tls.admitsClients(),
+            callbacks.joinResponder,
+            loop);
       } else {
         stream.writeTrailers(
             GrpcHeaders.trailersOnly(
                 Status.UNIMPLEMENTED.withDescription(
                     "this is a peer URL, which does not serve " + path + "; use a client URL")));
+      }
+    }
+
+    private void accept(
+        Acceptor present,
+        PeerNetwork.Channel channel,
+        Http2Stream stream,
+        List<HeaderField> headers) {
+      if (!PeerMethods.has(headers, PeerMethods.CALLS_BACK)) {
+        streams.removeIf(Inbound::isClosed);
+        present.accept(channel, stream, headers, address).ifPresent(streams::add);
+      } else if (present.acceptCallBack(channel, connection, stream, headers, address)) {
+        callBack = stream;
       }
     }
 

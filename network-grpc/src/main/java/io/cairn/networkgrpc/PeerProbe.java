@@ -11,12 +11,14 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Sends one request to the member at an address, on a new connection and without a handshake. */
 @OnLane("peer-network")
 final class PeerProbe implements OutgoingCall.Listener {
   private final String url;
+  private final Consumer<List<HeaderField>> onHeaders;
   private final CompletableFuture<Bytes> response;
   private final OutgoingCall call;
   private final Scheduler.Cancellable timeout;
@@ -29,6 +31,7 @@ final class PeerProbe implements OutgoingCall.Listener {
       CompletableFuture<Bytes> response)
       throws IOException {
     this.url = url.text();
+    this.onHeaders = request.onResponseHeaders;
     this.response = response;
     this.call = request.dialer.call(url, address, request.path, request.headers, this);
     this.timeout = request.scheduler.after(timeoutNanos, request.loop, this::expired);
@@ -40,7 +43,8 @@ final class PeerProbe implements OutgoingCall.Listener {
       Scheduler scheduler,
       NetworkLoop loop,
       String path,
-      List<HeaderField> headers) {}
+      List<HeaderField> headers,
+      Consumer<List<HeaderField>> onResponseHeaders) {}
 
   /**
    * Tries the addresses of {@code url} in turn until one responds. The timeout is divided equally
@@ -85,7 +89,7 @@ final class PeerProbe implements OutgoingCall.Listener {
 
   @Override
   public void onHandshake(List<HeaderField> headers) {
-    // There is nothing to do, because the response to a probe has no handshake.
+    onHeaders.accept(headers);
   }
 
   @Override

@@ -52,6 +52,11 @@ final class PeerTls {
     expectedName = name;
   }
 
+  /** Whether a client's certificate is valid at the peer port. */
+  boolean admitsClients() {
+    return provider.admitsClientsAsPeers();
+  }
+
   /**
    * Returns the host name that the certificate must match when this member connects to {@code url}.
    */

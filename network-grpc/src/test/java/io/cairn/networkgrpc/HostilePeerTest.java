@@ -31,6 +31,8 @@ import org.junit.jupiter.api.Test;
 final class HostilePeerTest {
   static final Metadata.Key<byte[]> HELLO =
       Metadata.Key.of("cairn-hello-bin", Metadata.BINARY_BYTE_MARSHALLER);
+  static final Metadata.Key<String> KEY =
+      Metadata.Key.of(ClusterKey.KEY, Metadata.ASCII_STRING_MARSHALLER);
 
   @Test
   void connectionThatSpeaksSomethingElseIsClosed() throws Exception {
@@ -69,6 +71,25 @@ final class HostilePeerTest {
 
       client.events.awaitPart("closed FAILED_PRECONDITION it sent no handshake");
       one.events.awaitPart("refusal=UNINTELLIGIBLE error=it sent no handshake");
+    }
+  }
+
+  @Test
+  void callerWithoutTheKeyIsRefusedUnderAnyId() throws Exception {
+    try (TestMember one = new TestMember(1, 1).start();
+        TestMember two = new TestMember(2, 1).start()) {
+      TestMember.connect(one, two);
+
+      for (PeerIdentity claimed :
+          List.of(two.self, new PeerIdentity(TestMember.CLUSTER, 9, 1, 1))) {
+        try (RawClient client = new RawClient(one)) {
+          Metadata headers = client.greeting(claimed);
+          headers.removeAll(KEY);
+          client.call(headers);
+
+          client.events.awaitPart("closed FAILED_PRECONDITION the caller lacks the cluster's key");
+        }
+      }
     }
   }
 
@@ -225,6 +246,7 @@ final class HostilePeerTest {
       Metadata headers = new Metadata();
       headers.put(
           HELLO, Handshake.of(self, target.self.memberId(), List.of(), Bytes.EMPTY).encode());
+      headers.put(KEY, TestMember.KEY);
       return headers;
     }
 

@@ -14,7 +14,17 @@ final class RealTime implements Scheduler, TimeSource, AutoCloseable {
 
   @Override
   public Lane lane(String name) {
-    throw new UnsupportedOperationException("the network has a lane of its own");
+    return new Lane() {
+      @Override
+      public String name() {
+        return name;
+      }
+
+      @Override
+      public void execute(Runnable task) {
+        timer.execute(task);
+      }
+    };
   }
 
   @Override

@@ -46,6 +46,7 @@ final class StrangeCallBackTest {
       headers.put(
           HostilePeerTest.HELLO,
           new Handshake(cluster, 2, 1, directory, 1, List.of(), Bytes.EMPTY).encode());
+      headers.put(HostilePeerTest.KEY, TestMember.KEY);
       return headers;
     }
   }

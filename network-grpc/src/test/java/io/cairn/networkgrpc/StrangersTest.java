@@ -129,6 +129,7 @@ final class StrangersTest {
     for (HeaderField field :
         List.of(
             new HeaderField(":path", PeerMethods.of(Channel.CONSENSUS)),
+            new HeaderField(ClusterKey.KEY, TestMember.KEY),
             PeerMethods.hello(Handshake.of(self, 1, List.of(), Bytes.EMPTY)))) {
       block.write(0); // A literal field (RFC 7541, 6.2.2); both strings are below 127 bytes.
       for (String text : List.of(field.name(), field.value())) {

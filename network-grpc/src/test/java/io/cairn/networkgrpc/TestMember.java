@@ -12,6 +12,7 @@ import io.cairn.spi.tls.TlsProvider;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -26,6 +27,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class TestMember implements AutoCloseable {
   static final long CLUSTER = 0xc1;
+
+  /** The key that members have from the start, unless a test gives them a file of their own. */
+  static final String KEY = "0".repeat(63) + "7";
+
+  private static final Path KEY_FILE =
+      Path.of("src/test/resources/io/cairn/networkgrpc/shared-key");
 
   final Events events = new Events();
   final BlockingQueue<Long> receiving = new LinkedBlockingQueue<>();
@@ -54,6 +61,19 @@ final class TestMember implements AutoCloseable {
       PeerNetworkOptions options,
       @Nullable Scheduler scheduler,
       TlsProvider tls) {
+    this(self, options, scheduler, tls, KEY_FILE);
+  }
+
+  TestMember(long id, long boot, Path keyFile) {
+    this(new PeerIdentity(CLUSTER, id, 100 + id, boot), options(), null, TlsProvider.NONE, keyFile);
+  }
+
+  private TestMember(
+      PeerIdentity self,
+      PeerNetworkOptions options,
+      @Nullable Scheduler scheduler,
+      TlsProvider tls,
+      Path keyFile) {
     this.self = self;
     this.network =
         new GrpcPeerNetwork(
@@ -67,7 +87,8 @@ final class TestMember implements AutoCloseable {
               return new AssertionError(what, cause);
             },
             Optional.of(tls),
-            Optional.empty());
+            Optional.empty(),
+            keyFile);
     for (Channel channel : Channel.values()) {
       network.receive(channel, (from, message) -> events.add(line(channel, from, message)));
     }

@@ -21,7 +21,6 @@ import io.cairn.spi.auth.AccessPlugin;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.plugin.PluginDescriptor;
-import io.cairn.spi.plugin.PluginRegistry;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.tls.ListenAddress;
 import io.cairn.spi.tls.TlsProvider;
@@ -150,14 +149,7 @@ final class ClientService {
             log,
             config.get(LogOptions.WARNINGS).requestNanos(),
             parts.requestPlugins().paced());
-    if (offersTls()) {
-      PeerPortCheck.start(
-          kernel,
-          parts.tls(),
-          config.get(ClusterOptions.PEER_ADDRESSES),
-          parts.get(PluginRegistry.class),
-          log);
-    }
+
     for (Listener listener : listeners) {
       listener.serve(served);
       started.addOutward("client connections", listener.transport()::stop);

@@ -23,7 +23,6 @@ import io.cairn.apiprotos.etcdserverpb.WatchGrpc;
 import io.cairn.apiprotos.etcdserverpb.WatchRequest;
 import io.cairn.apiprotos.etcdserverpb.WatchResponse;
 import io.cairn.environment.FreePorts;
-import io.cairn.spi.tls.ListenAddress;
 import io.cairn.tls.CertificateAuthority;
 import io.cairn.tls.CertificateAuthority.Purpose;
 import io.grpc.ManagedChannel;
@@ -35,7 +34,6 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -57,8 +55,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests whole servers over TLS, using etcd API clients. */
 @Tag("slow")
@@ -198,55 +194,6 @@ final class TlsServersTest {
           .contains("rejected connection on client endpoint")
           .contains("tls: client didn't provide a certificate");
     }
-  }
-
-  @Test
-  void sharedCaIsReportedWhenAuthenticationIsEnabled() throws Exception {
-    CertificateAuthority authority = CertificateAuthority.create("ca", 2);
-    trust("ca.crt", authority);
-    issue(authority, "member");
-    issue(authority, "root");
-    String peerUrl = "https://127.0.0.1:" + FreePorts.next();
-    EmbeddedServer server =
-        start(
-            "--backend=memory",
-            "--data-dir=" + file("data"),
-            "--listen-peer-urls=" + peerUrl,
-            "--initial-advertise-peer-urls=" + peerUrl,
-            "--peer-cert-file=" + file("member.crt"),
-            "--peer-key-file=" + file("member.key"),
-            "--peer-trusted-ca-file=" + file("ca.crt"));
-    servers.add(server);
-
-    try (Client root = new Client(server, "root", "ca.crt")) {
-      var _ =
-          root.auth()
-              .userAdd(AuthUserAddRequest.newBuilder().setName("root").setPassword("p").build());
-      var _ =
-          root.auth()
-              .userGrantRole(
-                  AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build());
-      assertThat(file("log")).content().doesNotContain("can pass as members");
-
-      var _ = root.auth().authEnable(AuthEnableRequest.getDefaultInstance());
-      root.put("a");
-
-      assertThat(file("log")).content().containsOnlyOnce("can pass as members");
-    }
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "0.0.0.0, PLAIN, true",
-    "192.0.2.1, BOTH, true",
-    "192.0.2.1, TLS, false",
-    "127.0.0.1, PLAIN, false"
-  })
-  void plainPeerPortIsOpenIfOtherHostsReachIt(
-      String host, ListenAddress.Security security, boolean isOpen) {
-    var listener = new ListenAddress(new InetSocketAddress(host, 2380), security);
-
-    assertThat(PeerPortCheck.isPlainOnNetwork(listener)).isEqualTo(isOpen);
   }
 
   /** Browsers and curl offer HTTP/2, too, and gRPC would not understand them. */

@@ -67,6 +67,20 @@ final class JoinService implements PeerNetwork.JoinResponder {
     this.quietUntilNanos = context.time().nanos();
   }
 
+  /** A join bypasses roles. Without authentication, any client may add a member anyway. */
+  @Override
+  public CompletionStage<Bytes> respond(
+      Predicate<String> isCertifiedFor, boolean mayBeClient, Bytes message) {
+    if (mayBeClient && context.callers().view().enabled()) {
+      return refused(
+              "the peer port accepts the certificates of clients, which must not add members; set"
+                  + " --peer-trusted-ca-file to a CA that signs only members, or name them in"
+                  + " --peer-cert-allowed-cn")
+          .thenApply(JoinResponse::encode);
+    }
+    return respond(isCertifiedFor, message);
+  }
+
   @Override
   public CompletionStage<Bytes> respond(Predicate<String> isCertifiedFor, Bytes message) {
     JoinRequest request;

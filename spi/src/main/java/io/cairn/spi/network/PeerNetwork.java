@@ -57,6 +57,15 @@ public interface PeerNetwork {
      *     verified peer certificate that is valid for the URL's host (N2)
      */
     CompletionStage<Bytes> respond(Predicate<String> isCertifiedFor, Bytes request);
+
+    /**
+     * Responds to one request, for a network that can tell whether the certificates of clients are
+     * valid at its port. The caller may then be a client, whatever its certificate names.
+     */
+    default CompletionStage<Bytes> respond(
+        Predicate<String> isCertifiedFor, boolean mayBeClient, Bytes request) {
+      return respond(isCertifiedFor, request);
+    }
   }
 
   /** Observes the state of the connections to peers. */
@@ -153,9 +162,9 @@ public interface PeerNetwork {
 
   /**
    * Sets the peer URLs of a member, replacing earlier ones. Messages to unknown members are
-   * dropped. However, if an unknown member connects and the gate accepts it, the network uses the
-   * URLs that it advertises. A lagging member can therefore follow a leader that is not yet in its
-   * member list.
+   * dropped. However, if an unknown member connects and is accepted, the network uses the URLs that
+   * it advertises. A lagging member can therefore follow a leader that is not yet in its member
+   * list.
    */
   void reach(long member, List<String> urls);
 

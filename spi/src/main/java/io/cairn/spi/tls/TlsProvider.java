@@ -137,7 +137,7 @@ public interface TlsProvider {
 
   /**
    * Whether a client that passes the client listener could also pass the peer listener, if both are
-   * open. The server then warns that roles do not confine clients. This method must not block.
+   * open. With authentication, the server then refuses automatic joins. This method must not block.
    */
   default boolean admitsClientsAsPeers() {
     return false;

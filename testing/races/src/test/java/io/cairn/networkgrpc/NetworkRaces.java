@@ -31,6 +31,7 @@ final class NetworkRaces {
             new Dialer(loop, options, new PeerTls(TlsProvider.NONE)),
             new NameLookup(threads, loop),
             new Callbacks(),
+            new ClusterKey(null, threads, threads, Threads.LOG),
             threads,
             threads,
             new SplitMixRng(1),

@@ -171,14 +171,7 @@ record Doors(String clientPort, String peerPort, Path root, Path shop, Path memb
     return open;
   }
 
-  /** The health checks that the console shows to {@code shop}. */
-  String consoleChecks() throws Exception {
-    try (Visitor client = new Visitor(clientPort, Optional.of(shop))) {
-      String about =
-          client.send("GET", "/console/api/member", "", Map.of("authorization", logIn(client)));
-      assertThat(about).startsWith("200 ");
-      return JsonParser.parseString(about.substring(4)).getAsJsonObject().get("checks").toString();
-    }
+  
   }
 
   private static String logIn(Visitor client) throws IOException {

@@ -31,7 +31,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Concurrent
 final class EveryDoorIT {
   static final String SECURE = "Secure a cluster";
-  static final String WARNING = "clients can pass as members";
 
   private static final Path LAUNCHER = ServerProcess.launcher().toAbsolutePath();
 
@@ -41,7 +40,6 @@ final class EveryDoorIT {
     doors.confineShop();
 
     assertThat(doors.listOpen()).isEmpty();
-    assertThat(doors.consoleChecks()).doesNotContain("peer-port");
   }
 
   @Test
@@ -56,7 +54,6 @@ final class EveryDoorIT {
 
       assertShut(cluster.doors(1));
 
-      assertThat(cluster.member(1).log()).doesNotContain(WARNING);
       String open =
           "curl --fail --cacert ca.crt --cert-type P12 --cert root.p12:word"
               + " https://10.0.0.1:2379/console/";

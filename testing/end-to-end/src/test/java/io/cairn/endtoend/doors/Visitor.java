@@ -31,6 +31,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
@@ -115,8 +116,15 @@ final class Visitor implements AutoCloseable {
 
   private byte[] first(String path, byte[] request, Map<String, String> headers) {
     Metadata metadata = new Metadata();
-    headers.forEach((name, value) ->
-        metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value));
+    headers.forEach((name, value) -> {
+      if (name.endsWith(Metadata.BINARY_HEADER_SUFFIX)) {
+        metadata.put(
+            Metadata.Key.of(name, Metadata.BINARY_BYTE_MARSHALLER),
+            Base64.getDecoder().decode(value));
+      } else {
+        metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value);
+      }
+    });
     grpc.resetConnectBackoff();
     Iterator<byte[]> responses =
         ClientCalls.blockingServerStreamingCall(

@@ -2,24 +2,25 @@
 package io.cairn.endtoend.doors;
 
 import static io.cairn.endtoend.doors.EveryDoorIT.SECURE;
-import static io.cairn.endtoend.doors.EveryDoorIT.WARNING;
 import static io.cairn.endtoend.doors.ManualCluster.MEMBERS;
 import static io.cairn.endtoend.doors.ManualCluster.block;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.endtoend.Eventually;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.cairn.endtoend.ServerProcess;
 import io.cairn.endtoend.cluster.PreviousRelease;
 import io.cairn.endtoend.manual.ManualPage;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -28,12 +29,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** R7's page leaves the peer port open. An upgrade warns of it, and today's page closes it. */
-final class ClosingThePeerPortIT {
-  private static final String CLOSE = "Keep clients off the peer port";
+/** With one CA for both ports, R8 takes a client for a member. An upgrade closes that door. */
+final class PeerPortIT {
+  private static final long UNLISTED_ID = 7;
   private static final Path CURRENT = ServerProcess.launcher();
 
-  private final PreviousRelease release = new PreviousRelease("R7");
+  private final PreviousRelease release = new PreviousRelease("R8");
   private final AtomicBoolean isDone = new AtomicBoolean();
 
   @TempDir Path directory;
@@ -47,20 +48,24 @@ final class ClosingThePeerPortIT {
 
   @Test
   void clusterIsClosedUnderWrites() throws Exception {
-    ManualPage before = ManualPage.read(release.sources().resolve("docs/operate/tls.md"));
     ManualPage page = ManualPage.read("operate/tls.md");
-    String open = block(before, SECURE, "cairn --name");
-    String variables = "cd certs\n" + block(page, SECURE, "export");
+    String open =
+        block(page, SECURE, "cairn --name").strip().replace("members-ca.crt", "ca.crt")
+            + " --auto-rejoin";
     String awaitHealth =
-        variables.replace("etcdctl endpoint health", block(page, CLOSE, "endpoint health"));
-    String probe = "cd certs\n" + block(page, CLOSE, "curl");
+        "cd certs\n"
+            + block(page, SECURE, "export")
+                .replace(
+                    "etcdctl endpoint health",
+                    "until etcdctl endpoint health --cluster; do sleep 1; done");
     try (ManualCluster cluster = new ManualCluster(directory)) {
-      assertThat(cluster.run(released, block(before, SECURE, "--client root"))).isZero();
+      assertThat(cluster.run(released, block(page, SECURE, "--client root"))).isZero();
       assertThat(cluster.run(released, "cairnutl cert --client shop")).isZero();
       cluster.copyCertificates();
       cluster.startAll(released, open);
       cluster.doors(1).confineShop();
-      assertThat(cluster.doors(1).listOpen()).anyMatch(door -> door.startsWith("peer Consensus"));
+      Doors first = cluster.doors(1);
+      assertThat(poseAs(UNLISTED_ID, first, "Kernel", Map.of())).startsWith("OK");
       List<Doors> all = MEMBERS.stream().map(cluster::doors).toList();
       FutureTask<Integer> writes = new FutureTask<>(() -> write(all));
       Thread.ofPlatform().daemon().start(writes);
@@ -68,28 +73,29 @@ final class ClosingThePeerPortIT {
       for (int number : MEMBERS) {
         cluster.restart(number, CURRENT, open);
         assertThat(cluster.run(CURRENT, awaitHealth)).isZero();
-        assertThat(cluster.member(number).log()).containsOnlyOnce(WARNING);
       }
-      assertThat(cluster.doors(1).consoleChecks()).contains("--peer-trusted-ca-file");
-      assertThat(cluster.run(CURRENT, probe)).isZero();
-
-      assertThat(cluster.run(CURRENT, block(page, CLOSE, "cairnutl cert"))).isZero();
-      cluster.copyCertificates();
-      for (int number : MEMBERS) {
-        Eventually.holds(
-            "the new certificate",
-            Duration.ofMinutes(1),
-            () -> cluster.member(number).log().contains("loaded changed TLS files"));
+      String term = header(first).get("raftTerm").getAsString();
+      for (long id :
+          List.of(
+              UNLISTED_ID,
+              idOf(cluster.doors(2), "memberId"),
+              idOf(cluster.doors(3), "memberId"))) {
+        for (String method : List.of("Consensus", "Snapshot", "Kernel")) {
+          for (Map<String, String> more :
+              List.of(
+                  Map.<String, String>of(),
+                  Map.of("cairn-key", "0".repeat(64)),
+                  Map.of("cairn-call-back", "made"))) {
+            assertThat(poseAs(id, first, method, more)).contains("lacks the cluster's key");
+          }
+        }
       }
-      for (int number : MEMBERS) {
-        cluster.restart(number, CURRENT, block(page, SECURE, "cairn --name"));
-        assertThat(cluster.run(CURRENT, awaitHealth)).isZero();
-        assertThat(cluster.member(number).log()).doesNotContain(WARNING);
-      }
+      assertThat(poseAs(UNLISTED_ID, first, "Join", Map.of())).contains("must not add members");
+      assertThat(header(first).get("raftTerm").getAsString()).isEqualTo(term);
       isDone.set(true);
 
       int written = writes.get(2, TimeUnit.MINUTES);
-      assertThat(cluster.run(CURRENT, probe)).isNotZero();
+
       for (Doors doors : all) {
         try (Visitor reader = new Visitor(doors.clientPort(), Optional.of(doors.root()))) {
           String count =
@@ -98,10 +104,42 @@ final class ClosingThePeerPortIT {
           assertThat(reader.call("Range", count, Map.of()))
               .contains("\"count\":\"" + written + "\"");
         }
-        assertThat(doors.listOpen()).isEmpty();
       }
     } finally {
       isDone.set(true);
+    }
+  }
+
+  /**
+   * Calls the peer port with a client's certificate, and the handshake of the member {@code id}.
+   */
+  private static String poseAs(long id, Doors target, String method, Map<String, String> more)
+      throws IOException {
+    ByteBuffer hello = ByteBuffer.allocate(45).putShort((short) 1).putShort((short) 1);
+    hello
+        .putLong(idOf(target, "clusterId"))
+        .putLong(id)
+        .putLong(idOf(target, "memberId"))
+        .putLong(1)
+        .putLong(1);
+    Map<String, String> headers = new TreeMap<>(more);
+    headers.put("cairn-hello-bin", Base64.getEncoder().encodeToString(hello.array()));
+    try (Visitor peer = new Visitor(target.peerPort(), Optional.of(target.shop()))) {
+      return peer.callRaw("cairn.Peer/" + method, "", headers);
+    }
+  }
+
+  private static long idOf(Doors member, String field) throws IOException {
+    return Long.parseUnsignedLong(header(member).get(field).getAsString());
+  }
+
+  private static JsonObject header(Doors member) throws IOException {
+    try (Visitor client = new Visitor(member.clientPort(), Optional.of(member.root()))) {
+      String status = client.call("Status", "{}", Map.of());
+      assertThat(status).startsWith("OK ");
+      return JsonParser.parseString(status.substring(3))
+          .getAsJsonObject()
+          .getAsJsonObject("header");
     }
   }
 
