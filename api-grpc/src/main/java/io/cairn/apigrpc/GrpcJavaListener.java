@@ -100,6 +100,11 @@ final class GrpcJavaListener {
       public Optional<TlsIdentity> identify(SSLSession session) {
         return engines.identify(session);
       }
+
+      @Override
+      public Runnable whenRevoked(SSLSession session, Runnable close) {
+        return engines.whenRevoked(session, close);
+      }
     };
   }
 

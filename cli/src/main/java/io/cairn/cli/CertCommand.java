@@ -8,12 +8,8 @@ import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
 import io.cairn.environment.FileFailure;
 import io.cairn.operations.ToolException;
-import io.cairn.tls.CertificateAuthority;
-import io.cairn.tls.CertificateAuthority.Purpose;
-import io.cairn.tls.KeyMaterial;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -26,9 +22,6 @@ import picocli.CommandLine.ParseResult;
 /**
  * {@code cairnutl cert}: creates a CA, and certificates for members and clients. The CA is kept, so
  * running the command again renews the certificates.
- *
- * <p>An intermediate CA signs the members' certificates and nothing else. A peer port that trusts
- * only that CA refuses all clients, and whoever trusts the root accepts the members too.
  */
 final class CertCommand implements Command {
   private static final String DIR = "--dir";
@@ -37,9 +30,7 @@ final class CertCommand implements Command {
   private static final String DAYS = "--days";
   private static final String DUE = "--due";
   private static final String DAYS_DEFAULT = "365";
-  private static final String CA = "ca";
-  private static final String MEMBERS_CA = "members-ca";
-  private static final int CA_DAYS = 3650;
+  private static final String REVOKE = "--revoke";
   private static final int DAYS_MAX = 36_500;
 
   /** The pattern for member and client names, which must be usable as file names. */
@@ -57,8 +48,8 @@ final class CertCommand implements Command {
     return new CertCommand()
         .describedAs(
             "Creates NAME.crt and NAME.key for every member and client. The first run also creates"
-                + " the CA ca.crt, and members-ca.crt for the peer port, with their keys. Run it"
-                + " again to renew certificates or to add some.")
+                + " the CA ca.crt, and members-ca.crt for the peer port, with their keys. Without"
+                + " names, it renews the certificates in the directory.")
         .addPositional(
             SharedOptions.operands("NAME=HOST[,HOST...]")
                 .description(
@@ -72,6 +63,15 @@ final class CertCommand implements Command {
                 .auxiliaryTypes(String.class)
                 .paramLabel("NAME")
                 .description("A client; may be repeated.")
+                .build())
+        .addOption(
+            OptionSpec.builder(REVOKE)
+                .type(List.class)
+                .auxiliaryTypes(String.class)
+                .paramLabel("NAME")
+                .description(
+                    "Add the certificates of a member or client to revoked.crl, and remove its"
+                        + " files; may be repeated.")
                 .build())
         .addOption(
             text(DAYS, "N", "The validity of certificates in days; default " + DAYS_DEFAULT + "."))
@@ -89,11 +89,11 @@ final class CertCommand implements Command {
   public void run(ParseResult arguments, Terminal terminal) throws ToolException {
     Path directory = Path.of(arguments.matchedOptionValue(DIR, DIR_DEFAULT));
     int days = days(arguments.matchedOptionValue(DAYS, DAYS_DEFAULT));
-    Map<String, List<String>> members = members(arguments.matchedPositionalValue(0, List.of()));
+    Map<String, List<String>> wanted = members(arguments.matchedPositionalValue(0, List.of()));
     List<String> clients = arguments.matchedOptionValue(CLIENT, List.of());
     for (String client : clients) {
       checkName(client);
-      if (members.containsKey(client)) {
+      if (wanted.containsKey(client)) {
         throw new ToolException(
             "\""
                 + client
@@ -101,14 +101,27 @@ final class CertCommand implements Command {
             ToolException.ARGUMENTS);
       }
     }
-    if (members.isEmpty() && clients.isEmpty()) {
+    clients.forEach(client -> wanted.put(client, List.of()));
+    List<String> revoked = arguments.matchedOptionValue(REVOKE, List.of());
+    for (String name : revoked) {
+      checkName(name);
+    }
+    var certificates =
+        new CertificateDirectory(directory, days, arguments.hasMatchedOption(DUE), terminal);
+    if (wanted.isEmpty() && revoked.isEmpty() && !certificates.hasCa()) {
       throw new ToolException(
           "cert requires a member, such as m1=10.0.0.1,m1.example.com, or --client",
           ToolException.ARGUMENTS);
     }
     try {
-      new Run(directory, days, arguments.hasMatchedOption(DUE), terminal)
-          .issueAll(members, clients);
+      if (!revoked.isEmpty()) {
+        certificates.revoke(revoked);
+      }
+      if (!wanted.isEmpty()) {
+        certificates.issue(wanted);
+      } else if (revoked.isEmpty()) {
+        certificates.issue(certificates.list());
+      }
     } catch (IOException e) {
       throw new ToolException(FileFailure.describe(e), e);
     }
@@ -134,7 +147,9 @@ final class CertCommand implements Command {
   }
 
   private static void checkName(String name) throws ToolException {
-    if (!name.matches(NAME) || name.equals(CA) || name.equals(MEMBERS_CA)) {
+    if (!name.matches(NAME)
+        || name.equals(CertificateDirectory.CA)
+        || name.equals(CertificateDirectory.MEMBERS_CA)) {
       throw new ToolException(
           "\""
               + name
@@ -181,95 +196,5 @@ final class CertCommand implements Command {
     return new ToolException(
         "--days must be a number from 1 to " + DAYS_MAX + ", not \"" + text + "\"",
         ToolException.ARGUMENTS);
-  }
-
-  /** A certificate's file and its key's. */
-  private record Pair(Path certificate, Path key) {
-    static Pair of(Path directory, String name) {
-      return new Pair(directory.resolve(name + ".crt"), directory.resolve(name + ".key"));
-    }
-
-    boolean exists() {
-      return Files.exists(certificate) || Files.exists(key);
-    }
-
-    CertificateAuthority readCa() throws IOException {
-      return CertificateAuthority.read(certificate, key);
-    }
-
-    void write(KeyMaterial material, Terminal terminal) throws IOException {
-      material.write(certificate, key);
-      terminal.out().println("wrote " + certificate + " and its key");
-    }
-  }
-
-  /** One run of the command. */
-  private record Run(Path directory, int days, boolean onlyDue, Terminal terminal) {
-    void issueAll(Map<String, List<String>> members, List<String> clients)
-        throws IOException, ToolException {
-      Files.createDirectories(directory);
-      Pair caFiles = Pair.of(directory, CA);
-      Pair membersCaFiles = Pair.of(directory, MEMBERS_CA);
-      boolean isNew = !caFiles.exists();
-      if (isNew) {
-        caFiles.write(CertificateAuthority.create("cairn-ca", CA_DAYS).material(), terminal);
-      }
-      CertificateAuthority ca = caFiles.readCa();
-      // The members' CA of a root that has been replaced is useless.
-      boolean needsMembersCa =
-          membersCaFiles.exists()
-              ? isNew
-              : members.entrySet().stream()
-                  .anyMatch(each -> isWanted(ca, each.getKey(), each.getValue()));
-      if (needsMembersCa) {
-        createMembersCa(ca, membersCaFiles);
-      }
-      if (!members.isEmpty()) {
-        CertificateAuthority issuer =
-            membersCaFiles.exists() ? readMembersCa(ca, membersCaFiles) : ca;
-        for (var member : members.entrySet()) {
-          issue(issuer, member.getKey(), member.getValue(), Purpose.MEMBER);
-        }
-      }
-      for (String client : clients) {
-        issue(ca, client, List.of(), Purpose.CLIENT);
-      }
-    }
-
-    private void createMembersCa(CertificateAuthority ca, Pair files) throws IOException {
-      if (ca.permitsIntermediates()) {
-        files.write(ca.createIntermediate("cairn-" + MEMBERS_CA, CA_DAYS).material(), terminal);
-      } else {
-        terminal
-            .err()
-            .println(
-                "Warning: ca.crt may not sign another CA, so it signs the members itself. To keep"
-                    + " clients off the peer port, name all members in --peer-cert-allowed-cn.");
-      }
-    }
-
-    private static CertificateAuthority readMembersCa(CertificateAuthority ca, Pair files)
-        throws IOException, ToolException {
-      CertificateAuthority membersCa = files.readCa();
-      if (!ca.hasSigned(membersCa.material().certificate())) {
-        throw new ToolException(
-            "'%s' belongs to another CA than ca.crt; restore that CA, or remove this file and its key"
-                .formatted(files.certificate()));
-      }
-      return membersCa;
-    }
-
-    private void issue(
-        CertificateAuthority issuer, String name, List<String> hosts, Purpose purpose)
-        throws IOException {
-      if (isWanted(issuer, name, hosts)) {
-        Pair.of(directory, name).write(issuer.issue(name, hosts, purpose, days), terminal);
-      }
-    }
-
-    private boolean isWanted(CertificateAuthority issuer, String name, List<String> hosts) {
-      Pair files = Pair.of(directory, name);
-      return !onlyDue || issuer.isDue(files.certificate(), files.key(), hosts);
-    }
   }
 }

@@ -91,7 +91,7 @@ final class CertTest {
 
   @Test
   void directoryOfAnEarlierReleaseGetsAMembersCaWithItsNextMember() throws Exception {
-    CertificateAuthority ca = CertificateAuthority.create("cairn-ca", 10);
+    CertificateAuthority ca = CertificateAuthority.create("cairn-ca", 1000);
     write(ca.material(), "ca");
     write(ca.issue("m1", List.of("h"), Purpose.MEMBER, 10), "m1");
     assertThat(cert(0, "--due", "m1=h")).isEmpty();
@@ -200,6 +200,61 @@ final class CertTest {
         .contains("app.crt")
         .doesNotContain("m1.crt");
     assertThat(cert(0, "--due", "m1=10.0.0.2", "--client=app")).isEmpty();
+  }
+
+  @Test
+  void withoutNamesTheDirectoryIsRenewedAndFilesKeepTheirMode() throws Exception {
+    cert(0, "m1=10.0.0.1,m1.example.com", "--client=app");
+    X509Certificate former = certificate("m1.crt");
+    Files.setPosixFilePermissions(
+        folder.resolve("m1.key"), PosixFilePermissions.fromString("rw-r-----"));
+    write(
+        CertificateAuthority.create("other", 1).issue("foreign", List.of(), Purpose.CLIENT, 1),
+        "foreign");
+
+    assertThat(cert(0, "--due")).doesNotContain("wrote").contains("foreign.crt' is not renewed");
+    assertThat(cert(0)).contains("app.crt and its key");
+
+    assertThat(certificate("m1.crt")).isNotEqualTo(former);
+    assertThat(certificate("m1.crt").getSubjectAlternativeNames())
+        .containsExactlyElementsOf(former.getSubjectAlternativeNames());
+    assertThat(Files.getPosixFilePermissions(folder.resolve("m1.key")))
+        .isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
+  }
+
+  @Test
+  void anotherIdentityIsNotOverwritten() throws Exception {
+    cert(0, "m1=h", "--client=app");
+    Files.copy(folder.resolve("app.crt"), folder.resolve("copy.crt"));
+
+    assertThat(cert(1, "--client=m1")).contains("the member 'CN=m1'");
+    assertThat(cert(1, "app=h")).contains("the client 'CN=app'");
+    assertThat(cert(1, "--client=copy")).contains("the client 'CN=app'");
+  }
+
+  @Test
+  void revocationCoversFormerCertificatesAndKeepsEarlierEntries() throws Exception {
+    cert(0, "m1=h", "--client=app", "--client=kept");
+    X509Certificate former = certificate("app.crt");
+    cert(0, "--client=app");
+    List<X509Certificate> revoked = List.of(former, certificate("app.crt"), certificate("m1.crt"));
+
+    cert(0, "--revoke=app");
+    cert(0, "--revoke=m1");
+
+    assertThat(PemFile.read(folder.resolve("revoked.crl")).revokedSerials())
+        .containsExactlyInAnyOrderElementsOf(
+            revoked.stream().map(X509Certificate::getSerialNumber).toList());
+    assertThat(cert(0)).contains("kept.crt").doesNotContain("app.crt", "m1.crt");
+    assertThat(cert(1, "--revoke=absent")).contains("absent.crt");
+  }
+
+  @Test
+  void caThatEndsBeforeNewCertificatesIsReportedEvenIfNoneIsDue() throws Exception {
+    write(CertificateAuthority.create("short", 5).material(), "ca");
+
+    assertThat(cert(0, "m1=h")).contains("ca.crt expires at");
+    assertThat(cert(0, "--due")).contains("ca.crt expires at").doesNotContain("wrote");
   }
 
   @Test

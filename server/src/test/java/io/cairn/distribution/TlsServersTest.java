@@ -22,6 +22,7 @@ import io.cairn.apiprotos.etcdserverpb.WatchCreateRequest;
 import io.cairn.apiprotos.etcdserverpb.WatchGrpc;
 import io.cairn.apiprotos.etcdserverpb.WatchRequest;
 import io.cairn.apiprotos.etcdserverpb.WatchResponse;
+import io.cairn.certificates.PemFile;
 import io.cairn.environment.FreePorts;
 import io.cairn.tls.CertificateAuthority;
 import io.cairn.tls.CertificateAuthority.Purpose;
@@ -193,6 +194,35 @@ final class TlsServersTest {
       assertThat(Files.readString(file("log")))
           .contains("rejected connection on client endpoint")
           .contains("tls: client didn't provide a certificate");
+    }
+  }
+
+  @Test
+  void revokedClientLosesItsWatchAndOthersKeepTheirs() throws Exception {
+    CertificateAuthority authority = CertificateAuthority.create("ca", 2);
+    trust("ca.crt", authority);
+    issue(authority, "member");
+    issue(authority, "shop");
+    authority.revoke(List.of(), file("list"));
+    EmbeddedServer server =
+        start(
+            "--backend=memory", "--data-dir=" + file("data"), "--client-crl-file=" + file("list"));
+    servers.add(server);
+
+    try (Client shop = new Client(server, "shop", "ca.crt");
+        Client other = new Client(server, "member", "ca.crt")) {
+      BlockingQueue<WatchResponse> revoked = shop.watch("a", "b");
+      BlockingQueue<WatchResponse> kept = other.watch("a", "b");
+      assertThat(revoked.take().getCreated()).isTrue();
+      assertThat(kept.take().getCreated()).isTrue();
+
+      authority.revoke(
+          List.of(PemFile.read(file("shop.crt")).certificates().getFirst().getSerialNumber()),
+          file("list"));
+
+      assertThat(revoked.take().getCancelReason()).contains("UNAVAILABLE");
+      other.put("a");
+      assertThat(kept.take().getEventsCount()).isOne();
     }
   }
 

@@ -6,6 +6,8 @@ import io.cairn.certificates.KeyPairs;
 import io.cairn.certificates.PemFile;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.net.InetAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -17,21 +19,31 @@ import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
 import java.util.Date;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.bouncycastle.asn1.ASN1Object;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.ASN1OctetString;
 import org.bouncycastle.asn1.DERUTF8String;
 import org.bouncycastle.asn1.x500.RDN;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
 import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.CRLReason;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
+import org.bouncycastle.cert.X509v2CRLBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
@@ -101,6 +113,39 @@ public final class CertificateAuthority {
   }
 
   /**
+   * Signs {@code intermediate} again with its name and key, so that what it has signed stays valid.
+   */
+  public CertificateAuthority renew(CertificateAuthority intermediate, int days) {
+    X509Certificate former = intermediate.material.certificate();
+    return new CertificateAuthority(
+        sign(
+            certificate(subjectOf(former), former.getPublicKey(), days)
+                .ofCa(new BasicConstraints(0)),
+            new KeyPair(former.getPublicKey(), intermediate.material.key())));
+  }
+
+  /** Adds {@code serials} to the revocation list in {@code file}, which need not exist. */
+  public void revoke(Collection<BigInteger> serials, Path file) throws IOException {
+    Set<BigInteger> all = new TreeSet<>(serials);
+    if (Files.exists(file)) {
+      all.addAll(PemFile.read(file).revokedSerials());
+    }
+    Date now = Date.from(Instant.now().minus(BACKDATING));
+    var list = new X509v2CRLBuilder(subjectOf(material.certificate()), now);
+    list.setNextUpdate(material.certificate().getNotAfter());
+    all.forEach(serial -> list.addCRLEntry(serial, now, CRLReason.unspecified));
+    try {
+      var signed =
+          list.build(
+              new JcaContentSignerBuilder(KeyPairs.signatureOf(material.key()))
+                  .build(material.key()));
+      KeyMaterial.replace(file, KeyMaterial.pem(List.of(signed)), "rw-r--r--");
+    } catch (OperatorCreationException e) {
+      throw new IllegalStateException("cannot sign a revocation list: " + e.getMessage(), e);
+    }
+  }
+
+  /**
    * Loads a CA from its certificate file and key file.
    *
    * @throws IOException naming the file that cannot be used
@@ -113,6 +158,23 @@ public final class CertificateAuthority {
     return new CertificateAuthority(material);
   }
 
+  /** Reads the first certificate in a file. */
+  public static X509Certificate readCertificate(Path file) throws IOException {
+    return PemFile.read(file).certificates().getFirst();
+  }
+
+  /** Returns the addresses and host names for which {@code certificate} is valid. */
+  public static List<String> hostsOf(X509Certificate certificate) throws IOException {
+    try {
+      CertificateNames names = CertificateNames.of(certificate);
+      return Stream.concat(
+              names.addresses().stream().map(InetAddress::getHostAddress), names.hosts().stream())
+          .toList();
+    } catch (GeneralSecurityException e) {
+      throw new IOException("cannot read the hosts of " + certificate.getSubjectX500Principal(), e);
+    }
+  }
+
   /** The certificate and key of the CA. */
   public KeyMaterial material() {
     return material;
@@ -120,16 +182,18 @@ public final class CertificateAuthority {
 
   /**
    * Returns whether a certificate is due for renewal. A certificate is due if it is missing,
-   * damaged, issued by another CA or invalid for any of the {@code hosts}. It is also due if less
-   * than a third of its lifetime is left.
+   * damaged, issued by another CA or invalid for any of the {@code hosts}, or if it does not name
+   * or include this CA as it is. It is also due if less than a third of its lifetime is left.
    */
   public boolean isDue(Path certificate, Path key, List<String> hosts) {
     try {
-      X509Certificate present =
-          KeyMaterial.of(PemFile.read(certificate), PemFile.read(key), null).certificate();
+      KeyMaterial read = KeyMaterial.of(PemFile.read(certificate), PemFile.read(key), null);
+      X509Certificate present = read.certificate();
       Instant end = present.getNotAfter().toInstant();
       Duration total = Duration.between(present.getNotBefore().toInstant(), end);
       return !hasSigned(present)
+          || !Arrays.equals(keyIdentifier(), issuerKeyIdentifierOf(present))
+          || (!isRoot() && !read.chain().containsAll(material.chain()))
           || !hosts.stream().allMatch(CertificateNames.of(present)::matches)
           || Duration.between(Instant.now(), end).compareTo(total.dividedBy(3)) < 0;
     } catch (IOException | GeneralSecurityException e) {
@@ -160,12 +224,43 @@ public final class CertificateAuthority {
   private KeyMaterial sign(Draft draft, KeyPair keys) {
     X509Certificate own = material.certificate();
     List<X509Certificate> chain = new ArrayList<>();
-    chain.add(draft.signedBy(subjectOf(own), new KeyPair(own.getPublicKey(), material.key())));
+    chain.add(
+        draft.signedBy(
+            subjectOf(own), new KeyPair(own.getPublicKey(), material.key()), keyIdentifier()));
     if (!isRoot()) {
       // The other side may trust only the root.
       chain.addAll(material.chain());
     }
     return new KeyMaterial(keys.getPrivate(), chain);
+  }
+
+  /** OpenSSL finds an issuer by this value, which tools derive from the key in different ways. */
+  private byte[] keyIdentifier() {
+    X509Certificate own = material.certificate();
+    byte[] extension = own.getExtensionValue(Extension.subjectKeyIdentifier.getId());
+    return extension == null
+        ? identifierOf(own.getPublicKey())
+        : SubjectKeyIdentifier.getInstance(ASN1OctetString.getInstance(extension).getOctets())
+            .getKeyIdentifier();
+  }
+
+  /** A certificate that names no key fits any issuer. */
+  private byte[] issuerKeyIdentifierOf(X509Certificate certificate) {
+    byte[] extension = certificate.getExtensionValue(Extension.authorityKeyIdentifier.getId());
+    byte[] named =
+        extension == null
+            ? null
+            : AuthorityKeyIdentifier.getInstance(ASN1OctetString.getInstance(extension).getOctets())
+                .getKeyIdentifierOctets();
+    return named == null ? keyIdentifier() : named;
+  }
+
+  private static byte[] identifierOf(PublicKey key) {
+    try {
+      return new JcaX509ExtensionUtils().createSubjectKeyIdentifier(key).getKeyIdentifier();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("the Java runtime lacks SHA-1", e);
+    }
   }
 
   private boolean isRoot() {
@@ -253,6 +348,10 @@ public final class CertificateAuthority {
     }
 
     X509Certificate signedBy(X500Name issuer, KeyPair issuerKeys) {
+      return signedBy(issuer, issuerKeys, identifierOf(issuerKeys.getPublic()));
+    }
+
+    X509Certificate signedBy(X500Name issuer, KeyPair issuerKeys, byte[] issuerKeyIdentifier) {
       Instant now = Instant.now();
       JcaX509v3CertificateBuilder certificate =
           new JcaX509v3CertificateBuilder(
@@ -263,16 +362,16 @@ public final class CertificateAuthority {
               subject,
               key);
       try {
-        JcaX509ExtensionUtils identifiers = new JcaX509ExtensionUtils();
+
         // Add the subject and authority key identifiers. Strict clients, such as Python's, require
         // both.
         certificate
             .addExtension(
-                Extension.subjectKeyIdentifier, false, identifiers.createSubjectKeyIdentifier(key))
+                Extension.subjectKeyIdentifier, false, new SubjectKeyIdentifier(identifierOf(key)))
             .addExtension(
                 Extension.authorityKeyIdentifier,
                 false,
-                identifiers.createAuthorityKeyIdentifier(issuerKeys.getPublic()));
+                new AuthorityKeyIdentifier(issuerKeyIdentifier));
         for (Extension each : extensions) {
           certificate.addExtension(each);
         }

@@ -7,12 +7,17 @@ import io.cairn.certificates.SingleKeyManager;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import javax.net.ssl.KeyManager;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
@@ -70,8 +75,17 @@ public record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
     return chain.getFirst();
   }
 
+  /** The earliest expiry time in the chain. */
+  public Instant validUntil() {
+    return chain.stream()
+        .map(each -> each.getNotAfter().toInstant())
+        .min(Comparator.naturalOrder())
+        .orElseThrow();
+  }
+
   /**
-   * Writes the chain and the key as PEM files, each atomically. Only the owner can read the key.
+   * Writes the chain and the key as PEM files, each atomically. Only the owner can read a new key.
+   * A file that is replaced keeps its owner, group and mode.
    *
    * @throws IOException if a file cannot be written
    */
@@ -80,7 +94,7 @@ public record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
     replace(certificateFile, pem(chain), "rw-r--r--");
   }
 
-  private static String pem(List<?> objects) throws IOException {
+  static String pem(List<?> objects) throws IOException {
     StringWriter text = new StringWriter();
     try (JcaPEMWriter writer = new JcaPEMWriter(text)) {
       for (Object each : objects) {
@@ -92,7 +106,7 @@ public record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
     return text.toString();
   }
 
-  private static void replace(Path file, String content, String permissions) throws IOException {
+  static void replace(Path file, String content, String permissions) throws IOException {
     Path next = file.resolveSibling(file.getFileName() + ".new");
     Files.deleteIfExists(next);
     Path created =
@@ -103,6 +117,15 @@ public record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
             : Files.createFile(next);
     // The file is synced before the rename, so that a power failure cannot leave it empty.
     Files.writeString(created, content, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+    PosixFileAttributeView view =
+        Files.getFileAttributeView(
+            created, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+    if (view != null && Files.exists(file)) {
+      PosixFileAttributes former = Files.readAttributes(file, PosixFileAttributes.class);
+      view.setGroup(former.group());
+      view.setPermissions(former.permissions());
+      view.setOwner(former.owner());
+    }
     Files.move(created, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
   }
 }

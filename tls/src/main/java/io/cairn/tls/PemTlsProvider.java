@@ -173,7 +173,8 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
     MetricSink.Values left =
         sink.gauge(
             "cairn_tls_certificate_days_left",
-            "Days until this member's certificate expires; negative after it has expired.");
+            "Days until this member's certificate or its CA expires; negative after it has"
+                + " expired.");
     opened.forEach((role, engines) ->
         engines
             .validUntil()

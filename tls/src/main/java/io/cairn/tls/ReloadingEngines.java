@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -36,6 +37,9 @@ final class ReloadingEngines implements TlsEngines {
   private final SslContextFactory factory;
 
   private final EventLog log;
+
+  /** The open connections, if there is a revocation list. Each has its action that closes it. */
+  private final Map<Runnable, SSLSession> connections = new ConcurrentHashMap<>();
 
   // Written by the lane, read by every thread that creates an engine. Each engine uses the latest
   // value.
@@ -69,6 +73,7 @@ final class ReloadingEngines implements TlsEngines {
         latest = files; // Invalid files are tried and reported only once.
         loaded = factory.load(files);
         log.info("loaded changed TLS files", describe());
+        connections.forEach(this::closeIfRevoked);
         warnIfExpired();
       }
       lastWarning = null;
@@ -101,8 +106,8 @@ final class ReloadingEngines implements TlsEngines {
   private void warnIfExpired() {
     if (validUntil().filter(end -> end.isBefore(Instant.now())).isPresent()) {
       log.warn(
-          "the certificate of this member has expired; renew it, because clients and peers"
-              + " reject it",
+          "the certificate of this member has expired, or its CA has; renew it, because clients and"
+              + " peers reject it",
           describe());
     }
   }
@@ -118,6 +123,25 @@ final class ReloadingEngines implements TlsEngines {
   @Override
   public SSLEngine engine(String remoteHost, int remotePort) {
     return factory.engine(loaded, remoteHost, remotePort);
+  }
+
+  @Override
+  public Runnable whenRevoked(SSLSession session, Runnable close) {
+    if (factory.port().revoked().isPresent()) {
+      connections.put(close, session);
+      closeIfRevoked(close, session); // The list may have changed during the handshake.
+    }
+    return () -> connections.remove(close);
+  }
+
+  private void closeIfRevoked(Runnable close, SSLSession session) {
+    if (loaded.isRevoked(session) && connections.remove(close) != null) {
+      log.warn(
+          "closing a connection whose certificate has been revoked",
+          field("role", nameOf(factory.role())),
+          field("remote-host", String.valueOf(session.getPeerHost())));
+      close.run();
+    }
   }
 
   /**

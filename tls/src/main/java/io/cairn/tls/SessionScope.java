@@ -3,10 +3,16 @@ package io.cairn.tls;
 
 import io.cairn.certificates.TrustedCas;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
@@ -44,11 +50,39 @@ final class SessionScope {
   }
 
   /**
-   * Returns the expiry time of the local certificate. The result is empty if there is no such
-   * certificate.
+   * Returns the earliest expiry time in the local chain, including its CA in the CA file. If that
+   * file has only the other side's CAs, the last of them to expire counts. The result is empty
+   * without a local certificate.
    */
   Optional<Instant> validUntil() {
-    return Optional.ofNullable(own).map(each -> each.certificate().getNotAfter().toInstant());
+    if (own == null) {
+      return Optional.empty();
+    }
+    List<X509Certificate> chain = own.chain();
+    List<X509Certificate> cas = rules.trusted().advertised();
+    List<X509Certificate> anchors =
+        cas.stream()
+            .filter(ca ->
+                chain.stream()
+                    .anyMatch(
+                        each -> each.getIssuerX500Principal().equals(ca.getSubjectX500Principal())))
+            .toList();
+    Optional<Instant> ofCa =
+        (anchors.isEmpty() ? cas : anchors)
+            .stream().map(ca -> ca.getNotAfter().toInstant()).max(Comparator.naturalOrder());
+    return Stream.concat(Stream.of(own.validUntil()), ofCa.stream()).min(Comparator.naturalOrder());
+  }
+
+  /** Whether the remote side of {@code session} has presented a certificate that is revoked. */
+  boolean isRevoked(SSLSession session) {
+    try {
+      return Stream.of(session.getPeerCertificates())
+          .anyMatch(each ->
+              each instanceof X509Certificate x509
+                  && rules.revoked().contains(x509.getSerialNumber()));
+    } catch (SSLPeerUnverifiedException e) {
+      return false; // The JDK reports a missing certificate by this exception.
+    }
   }
 
   /** The CAs at which the remote side's chain may end. */

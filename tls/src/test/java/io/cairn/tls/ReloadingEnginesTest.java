@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.DOUBLE;
 
+import io.cairn.certificates.PemFile;
 import io.cairn.conformancetests.tls.EnginePair;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.tls.TlsProvider.Role;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -67,6 +70,35 @@ final class ReloadingEnginesTest {
 
     assertThat(connect(next)).isEqualTo("hello");
     assertThat(connect(former)).isEqualTo("hello");
+  }
+
+  @Test
+  void caThatEndsFirstCountsForTheDaysLeft() {
+    CertificateAuthority brief = CertificateAuthority.create("brief", 2);
+    files.write(brief, brief, NEXT);
+    scheduler.step();
+    Map<String, Double> values = new TreeMap<>();
+
+    provider.collect(new Gauges(values));
+
+    assertThat(values).values().first(DOUBLE).isBetween(1.9, 2.0);
+  }
+
+  @Test
+  void revocationListThatIsCutOffIsRefused() throws Exception {
+    FORMER.revoke(List.of(BigInteger.ONE), files.revoked());
+    NEXT.revoke(List.of(BigInteger.TWO), folder.resolve("second"));
+    String first = Files.readString(files.revoked());
+    String second = Files.readString(folder.resolve("second"));
+
+    for (int length = "-----B".length(); length < second.indexOf("-----END"); length++) {
+      PemFile cut = new PemFile(files.revoked(), first + second.substring(0, length));
+      assertThatThrownBy(cut::revokedSerials).as("%d", length).hasMessageContaining("incomplete");
+    }
+    String joined = Files.readString(files.authorities()) + first.strip() + second;
+    Files.writeString(files.revoked(), joined, StandardCharsets.UTF_16);
+    assertThat(PemFile.read(files.revoked()).revokedSerials())
+        .containsExactly(BigInteger.ONE, BigInteger.TWO);
   }
 
   @Test

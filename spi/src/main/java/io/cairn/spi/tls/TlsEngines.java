@@ -31,4 +31,16 @@ public interface TlsEngines {
    * @return empty if the listener does not authenticate clients by certificate
    */
   Optional<TlsIdentity> identify(SSLSession session);
+
+  /**
+   * Runs {@code close}, on any thread, if the remote side's certificate is revoked (K7). A provider
+   * that wraps another must pass this call on. By default, the connection continues.
+   *
+   * @param session the session of an engine created here, after the handshake
+   * @param close closes the connection without blocking; a new object for each connection
+   * @return what the caller runs when the connection has closed
+   */
+  default Runnable whenRevoked(SSLSession session, Runnable close) {
+    return () -> {};
+  }
 }

@@ -17,7 +17,6 @@ import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -52,6 +51,8 @@ public record PemFile(Path path, String content) {
   private static final Pattern BLOCK =
       Pattern.compile("-----BEGIN ([^-\\n]++)-----((?:[^-]++|-(?!----))*+)(-----END \\1)?");
 
+  private static final Pattern CUT_BEGIN =
+      Pattern.compile("-----B(E|EG|EGI|EGIN[^-\\n]*+-{0,4})?\\z");
   private static final Pattern CERTIFICATE = Pattern.compile("(X509 )?CERTIFICATE");
 
   public static PemFile read(Path path) throws IOException {
@@ -65,7 +66,7 @@ public record PemFile(Path path, String content) {
   /** Parses the certificates in file order. The result is never empty. */
   public List<X509Certificate> certificates() throws IOException {
     List<X509Certificate> certificates = new ArrayList<>();
-    for (MatchResult block : blocks()) {
+    for (MatchResult block : wholeBlocks()) {
       if (isCertificate(block)) {
         try {
           certificates.add(parse(decode(block)));
@@ -155,9 +156,19 @@ public record PemFile(Path path, String content) {
   /** The serial numbers in the file's revocation lists, which may be DER or PEM. */
   public Set<BigInteger> revokedSerials() throws IOException {
     try {
-      Collection<? extends CRL> lists =
-          CertificateFactory.getInstance("X.509")
-              .generateCRLs(new ByteArrayInputStream(content.getBytes(ISO_8859_1)));
+      CertificateFactory x509 = CertificateFactory.getInstance("X.509");
+      List<CRL> lists = new ArrayList<>();
+      // The JDK would read PEM too, but takes a list that is cut off for the end of the file.
+      List<MatchResult> blocks = wholeBlocks();
+      for (MatchResult block : blocks) {
+        byte[] der = decode(block);
+        if (block.group(1).matches("X509 CRL|PKCS7")) {
+          lists.addAll(x509.generateCRLs(new ByteArrayInputStream(der)));
+        }
+      }
+      if (blocks.isEmpty()) {
+        lists.addAll(x509.generateCRLs(new ByteArrayInputStream(content.getBytes(ISO_8859_1))));
+      }
       if (lists.isEmpty()) {
         throw unusable("it contains no revocation list", null);
       }
@@ -185,6 +196,14 @@ public record PemFile(Path path, String content) {
   /** A block that has been commented out line by line does not count. */
   private List<MatchResult> blocks() {
     return BLOCK.matcher(secret().text().replaceAll("(?m)^[ \\t]*+#.*", "")).results().toList();
+  }
+
+  /** A file that is cut off within a BEGIN line has only whole blocks, so that needs a check. */
+  private List<MatchResult> wholeBlocks() throws IOException {
+    if (CUT_BEGIN.matcher(secret().text()).find()) {
+      throw unusable("it is damaged or incomplete: it ends in a BEGIN line", null);
+    }
+    return blocks();
   }
 
   private MatchResult keyBlock() throws IOException {

@@ -90,6 +90,12 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     steps.succeeded();
     outcome.succeeded(context.channel());
     context.pipeline().replace(this, null, next);
+    Channel connection = context.channel();
+    Runnable forget =
+        engines.whenRevoked(
+            tls.engine().getSession(),
+            () -> connection.eventLoop().execute(() -> Eviction.closeAtOnce(connection)));
+    var _ = connection.closeFuture().addListener(closed -> forget.run());
   }
 
   private void fail(ChannelHandlerContext context, Throwable cause) {

@@ -171,9 +171,6 @@ record Doors(String clientPort, String peerPort, Path root, Path shop, Path memb
     return open;
   }
 
-  
-  }
-
   private static String logIn(Visitor client) throws IOException {
     String login = client.call("Authenticate", "{'name':'shop','password':'second'}", NO_HEADERS);
     assertThat(login).startsWith("OK ");

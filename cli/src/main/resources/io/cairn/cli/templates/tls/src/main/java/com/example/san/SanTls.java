@@ -67,6 +67,11 @@ public final class SanTls implements TlsPlugin {
     }
 
     @Override
+    public Runnable whenRevoked(SSLSession session, Runnable close) {
+      return pem.whenRevoked(session, close);
+    }
+
+    @Override
     public SSLEngine engine(String remoteHost, int remotePort) {
       return pem.engine(remoteHost, remotePort);
     }
