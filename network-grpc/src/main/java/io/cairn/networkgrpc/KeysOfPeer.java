@@ -52,6 +52,7 @@ final class KeysOfPeer {
     predatesKeys = listed == null;
     hashes = listed == null ? List.of() : List.of(listed.split(",", -1));
     failure = "";
+    inquiry.complete(null); // Its own call may hang at an address that the member has left.
   }
 
   /** Called when the member has proven a key. It may never respond to a call, if it calls back. */
@@ -98,7 +99,6 @@ final class KeysOfPeer {
     return response.whenComplete((_, error) -> {
       if (error == null) {
         learn(Objects.requireNonNull(headers.get()));
-        done.complete(null);
       } else if (!done.isDone()) {
         failure = String.valueOf(error.getMessage());
       }

@@ -26,6 +26,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,9 +52,23 @@ final class IssuerServerTest {
   @TempDir Path folder;
 
   @Test
+  void missingKeyFileFailsTheStart() {
+    assertThatThrownBy(() ->
+            EmbeddedServer.start(
+                    "--data-dir=" + folder.resolve("data"),
+                    "--oidc-issuer-url=" + ISSUER,
+                    "--oidc-client-id=cairn",
+                    "--oidc-keys=" + folder.resolve("absent"))
+                .close())
+        .hasMessageContaining("--oidc-keys");
+  }
+
+  @Test
   void rolesOfATokenPermitWritesFromTheFirstOnOn() throws Exception {
     PublicJsonWebKey key = EcJwkGenerator.generateJwk(EllipticCurves.P256);
-    Path keys = Files.writeString(folder.resolve("keys"), new JsonWebKeySet(key).toJson());
+    Path keys =
+        Files.writeString(
+            folder.resolve("keys"), new JsonWebKeySet(key).toJson(), StandardCharsets.UTF_16);
 
     try (EmbeddedServer server =
         EmbeddedServer.start(

@@ -3,10 +3,12 @@ package io.cairn.tls;
 
 import io.cairn.certificates.PemFile;
 import io.cairn.spi.plugin.Settings;
+import io.cairn.spi.tls.ListenAddress;
 import io.cairn.tls.TlsOptions.Checks;
 import io.cairn.tls.TlsOptions.Credentials;
 import io.cairn.tls.TlsOptions.Port;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -56,6 +58,7 @@ final class TlsResolver {
       checks.add(() -> checkCertificate(option, ""));
     }
     checks.add(() -> checkCertificate("listen-peer-urls", "peer-"));
+    checks.add(this::checkPlainClientUrls);
     checks.add(() -> checkDemands(CLIENT_DEMANDS, "trusted-ca-file", CLIENT_URLS.subList(0, 2)));
     checks.add(
         () -> checkDemands(PEER_DEMANDS, "peer-trusted-ca-file", List.of("listen-peer-urls")));
@@ -94,6 +97,27 @@ final class TlsResolver {
         throw new IllegalArgumentException(
             "--%s needs --%s; set it to the file of the CAs whose certificates may connect"
                 .formatted(demand, caOption));
+      }
+    }
+  }
+
+  /**
+   * Refuses a way around client certificates for other hosts. An address with both schemes is a
+   * step of the change to TLS.
+   */
+  private void checkPlainClientUrls() {
+    if (values.path("trusted-ca-file").isEmpty()) {
+      return;
+    }
+    for (String option : CLIENT_URLS.subList(0, 2)) {
+      for (ListenAddress each :
+          values.isDeclared(option) ? values.addresses(option) : List.<ListenAddress>of()) {
+        InetAddress address = each.address().getAddress();
+        if (!each.security().offersTls() && address != null && !address.isLoopbackAddress()) {
+          throw new IllegalArgumentException(
+              "--%s has an http URL at %s, where other hosts would need no certificate; use https, or a loopback address"
+                  .formatted(option, each.address().getHostString()));
+        }
       }
     }
   }

@@ -8,6 +8,7 @@ import io.cairn.authrbac.login.LoginOptions.TokenKind;
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.Settings;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -80,6 +81,10 @@ public final class AuthOptions {
       }
       return Optional.empty();
     }
+    String keys = values.text("oidc-keys");
+    if (!keys.isEmpty() && !IssuerOptions.isUrl(keys) && !Files.isReadable(Path.of(keys))) {
+      throw new IllegalArgumentException("--oidc-keys names neither a URL nor a readable file");
+    }
     String roles = values.text("oidc-roles-claim");
     String authorities = values.text("oidc-ca-file");
     try {
@@ -87,7 +92,7 @@ public final class AuthOptions {
           new IssuerOptions(
               url,
               values.text("oidc-client-id"),
-              values.text("oidc-keys"),
+              keys,
               authorities.isEmpty() ? Optional.empty() : Optional.of(Path.of(authorities)),
               new Claim(values.text("oidc-username-claim"), values.text("oidc-username-prefix")),
               roles.isEmpty()

@@ -29,14 +29,22 @@ public final class HtpasswdLogin implements LoginPlugin {
   }
 
   static PasswordCheck checkOf(Path file) {
-    return (name, password) ->
-        Files.readAllLines(file).stream()
-            .map(line -> line.replace("\ufeff", "").strip())
-            .filter(line -> line.matches("[^#:,][^:,]*:\\$2[aby]\\$[^:,]{56}(:.*)?"))
-            .map(line -> List.of(line.split("\\s*[:,]\\s*")))
-            .filter(fields -> fields.get(0).equals(name))
-            .filter(fields -> OpenBSDBCrypt.checkPassword(fields.get(1), password.toCharArray()))
-            .map(fields -> new PasswordCheck.Account(name, fields.subList(2, fields.size())))
-            .findFirst();
+    return (name, password) -> {
+      List<List<String>> accounts =
+          Files.readAllLines(file).stream()
+              .map(line -> line.replace("\ufeff", "").strip())
+              .filter(line -> line.matches("[^#:,][^:,]*:\\$2[aby]\\$[^:,]{56}(:.*)?"))
+              .map(line -> List.of(line.split("\\s*[:,]\\s*")))
+              .toList();
+      // An unknown name is checked against another's hash, or its speed would reveal that it is
+      // unknown.
+      return accounts.stream()
+          .filter(fields -> fields.get(0).equals(name))
+          .findFirst()
+          .or(() -> accounts.stream().findFirst())
+          .filter(fields -> OpenBSDBCrypt.checkPassword(fields.get(1), password.toCharArray()))
+          .filter(fields -> fields.get(0).equals(name))
+          .map(fields -> new PasswordCheck.Account(name, fields.subList(2, fields.size())));
+    };
   }
 }

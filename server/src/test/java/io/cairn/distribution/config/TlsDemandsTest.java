@@ -22,6 +22,9 @@ final class TlsDemandsTest {
     "--trusted-ca-file=ca, --listen-client-urls",
     "--peer-client-cert-auth --peer-trusted-ca-file=ca, --listen-peer-urls",
     PEERS + "--peer-cert-allowed-cn=a --peer-cert-allowed-hostname=b, not both",
+    CLIENTS
+        + "--trusted-ca-file=ca --listen-client-http-urls=http://0.0.0.0:3, would need no"
+        + " certificate",
     CLIENTS + "--client-cert-auth, needs --trusted-ca-file",
     CLIENTS + "--client-cert-allowed-cn=shop, needs --trusted-ca-file",
     CLIENTS + "--client-crl-file=list, needs --trusted-ca-file",

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -72,12 +73,15 @@ final class MovedMemberIT {
         ServerProcess b = member("b", "127.0.0.33", patient)) {
       a.launch();
       b.launch();
-      Eventually.holds("b has called a", START_MAX, () -> hasConnected(b));
+      Eventually.holds(
+          "both call",
+          START_MAX,
+          () -> Stream.of(a, b).allMatch(each -> each.log().contains("now serving peer traffic")));
       assertThat(hasConnected(a)).isFalse();
 
       name("127.0.0.31", "127.0.0.33");
       long begun = System.nanoTime();
-      Eventually.holds("a has called b", START_MAX, () -> hasConnected(a));
+      Eventually.holds("both are connected", START_MAX, () -> hasConnected(a) && hasConnected(b));
 
       Duration taken = Duration.ofNanos(System.nanoTime() - begun);
       System.out.printf("called %d ms after its name had moved%n", taken.toMillis());
