@@ -177,6 +177,43 @@ final class ConsoleHealthIT {
     }
   }
 
+  /** A second server's version is the foreign page, because no security policy restricts it. */
+  @Test
+  void pageOfAnotherOriginNeitherReadsNorWrites(@TempDir Path directory) throws Exception {
+    try (HttpServer server = HttpServer.start(directory.resolve("store"));
+        HttpServer other = HttpServer.start(directory.resolve("page"))) {
+      server.putLocally("a", "window.leaked = true");
+      browser.open(other.url() + "/version");
+
+      String outcomes =
+          browser
+              .runWaiting(
+                  """
+                  const store = '%s';
+                  const outcome = (promise) => promise.then(() => 'served', () => 'refused');
+                  const opened = (target, event) => new Promise((resolve, reject) => {
+                    target.addEventListener(event, resolve);
+                    target.addEventListener('error', reject);
+                  });
+                  const script = Object.assign(document.createElement('script'), {src: store + '/kv/a'});
+                  await outcome(fetch(store + '/v3/kv/deleterange', {method: 'POST', mode: 'no-cors', body: '{"key":"YQ=="}'}));
+                  return [
+                    await outcome(fetch('/version')),
+                    await outcome(fetch(store + '/kv/a')),
+                    await outcome(fetch(store + '/kv/a', {mode: 'no-cors'})),
+                    await outcome(fetch(store + '/kv/a', {method: 'DELETE'})),
+                    await outcome(opened(new WebSocket(store.replace('http', 'ws') + '/v3/watch'), 'open')),
+                    await outcome(opened(document.body.appendChild(script), 'load')),
+                  ].join(' ');
+                  """
+                      .formatted(server.url()))
+              .getAsString();
+
+      assertThat(outcomes).isEqualTo("served" + " refused".repeat(5));
+      assertThat(server.get("/kv/a").body()).isEqualTo("window.leaked = true");
+    }
+  }
+
   @Test
   void fullQuotaIsNamedAndItsRemedyWorks(@TempDir Path directory) throws Exception {
     try (HttpServer server = HttpServer.start(directory, "--quota-backend-bytes=1048576")) {

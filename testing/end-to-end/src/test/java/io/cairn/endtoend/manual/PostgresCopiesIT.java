@@ -63,7 +63,9 @@ final class PostgresCopiesIT {
         assertSameStore(read(copy, ALL), dumped);
         assertThat(awaitTimeline(copy)).isNotEqualTo(timeline);
         Eventually.holds(
-            "a refusal of the copy", PATIENCE, () -> original.log().contains("UNWELCOME"));
+            "a refusal of the copy",
+            PATIENCE,
+            () -> original.log().contains("lacks the cluster's key"));
         run(drill.get(2));
         assertThat(etcdctl(copy).ok("member", "list")).hasLineCount(1);
         var _ = etcdctl(copy).ok("del", "--prefix", "in-");
