@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The first figure is exact, follows each applied entry, and is the same on every backend. The
  * second credits an engine for its compression. Reading it may block, so the account keeps the last
  * reading, and adds what the engine had not received by then.
+ *
+ * <p>A cleanup makes an engine grow before it shrinks, first by the deletions and then by the
+ * compaction. That must not fill the store, so only puts and leases can raise the second figure.
  */
 @ThreadSafe
 public final class SpaceAccount {
@@ -83,20 +86,9 @@ public final class SpaceAccount {
       return state.index().putBytes() - committedPutBytes.getAsLong() + engine.size().inUseBytes();
     }
     Reading last = readingOf(state);
-    if (last == null) {
-      return retainedBytes();
-    }
-    long inEngine = last.bytes() + addedBytes(state) - last.receivedBytes();
-    return Math.min(retainedBytes(), inEngine - deletionBytes(state.index(), inEngine));
-  }
-
-  /**
-   * Estimates what deletions take of the engine, so that a cleanup does not fill the store. A
-   * deletion takes at most its own size, and no more than an average record.
-   */
-  private static long deletionBytes(IndexRoot index, long inEngine) {
-    double part = (double) index.deletions() / Math.max(1, index.records());
-    return Math.min(index.deletionBytes(), (long) (inEngine * part));
+    return last == null
+        ? retainedBytes()
+        : Math.min(retainedBytes(), last.bytes() + addedBytes(state) - last.receivedBytes());
   }
 
   boolean isCurrent() {
@@ -110,11 +102,25 @@ public final class SpaceAccount {
    * @return the size of the engine's files, and what the quota counts
    */
   public StorageSize measure() {
-    StateStore store = statePublisher.state().store();
+    State state = statePublisher.state();
+    Reading last = readingOf(state);
     long received = committedPutBytes.getAsLong() + leaseBytes();
     StorageSize size = engine.size();
-    reading = new Reading(store, size.inUseBytes(), received, time.nanos());
+    long bytes =
+        last == null
+            ? size.inUseBytes() - deletionBytes(state.index(), size.inUseBytes())
+            : Math.min(size.inUseBytes(), last.bytes() + received - last.receivedBytes());
+    reading = new Reading(state.store(), bytes, received, time.nanos());
     return new StorageSize(size.allocatedBytes(), Math.min(size.allocatedBytes(), usedBytes()));
+  }
+
+  /**
+   * Estimates what deletions take of the engine, for a member that starts during a cleanup. A
+   * deletion takes at most its own size, and no more than an average record.
+   */
+  private static long deletionBytes(IndexRoot index, long inEngine) {
+    double part = (double) index.deletions() / Math.max(1, index.records());
+    return Math.min(index.deletionBytes(), (long) (inEngine * part));
   }
 
   /** Grows by what each put or lease counts. */

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.cairn.kernel.cluster.MemberChange;
 import io.cairn.kernel.command.FeatureLevel;
+import io.cairn.kernel.index.IndexRoot;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.PeerRequest;
@@ -268,9 +269,40 @@ final class QuotaTest {
     delete("/queue/");
 
     assertThat(created).isGreaterThan(2000);
-    assertThat(percentUsed()).isBetween(full - 10, full + 1);
+    assertThat(percentUsed()).isEqualTo(full);
     assertThat(admits("compact_rev_key", 1)).isTrue();
     assertThat(alarms()).isEmpty();
+  }
+
+  /** RocksDB stores a marker for each record that a compaction removes. */
+  @Test
+  void engineThatGrowsWithoutPutsDoesNotFillTheStore() {
+    world.engine().compress(3);
+    fillSlowly(0);
+    double full = percentUsed();
+
+    world.engine().compress(2);
+
+    assertThat(percentUsed()).isEqualTo(full);
+    assertThat(admits("compact_rev_key", 1)).isTrue();
+  }
+
+  @Test
+  void deletionsAndRecordsAreCountedAgainAfterARestart() {
+    fill(i -> put("/queue/" + i % 200, LARGE));
+    delete("/queue/1");
+    compact();
+    delete("/queue/2");
+    assertThat(admits("/queue/2", 1)).isTrue();
+    world.time.passMillis(1000);
+    IndexRoot before = world.kernel().published().state().index();
+
+    world.crash(world.engine().commits());
+
+    assertThat(before.deletions()).isEqualTo(111 + 11);
+    assertThat(world.kernel().published().state().index())
+        .extracting(IndexRoot::records, IndexRoot::deletions, IndexRoot::deletionBytes)
+        .containsExactly(before.records(), before.deletions(), before.deletionBytes());
   }
 
   @Test
@@ -278,7 +310,8 @@ final class QuotaTest {
     world.engine().compress(3);
     fillSlowly(0);
 
-    world.engine().compress(2);
+    // The next engine does not compress.
+    world.crash(world.engine().commits());
 
     assertThat(percentUsed()).isGreaterThan(140);
     assertThat(admits("/app/leader", 100)).isFalse();
