@@ -108,8 +108,11 @@ public final class Callers {
 
   /** Returns why {@code caller} may no longer wait for a lock or an election, or null. */
   public @Nullable Reason rejectionOfWait(Caller caller, AccessView view) {
-    if (!(caller.call() instanceof WaitingCall wait
-        && wait.login() instanceof VerifiedCaller login)) {
+    if (!(caller.call() instanceof WaitingCall wait)) {
+      return null;
+    }
+    VerifiedCaller login = wait.login();
+    if (login == null) {
       return null;
     }
     if (!login.isValidIn(view)) {

@@ -20,7 +20,7 @@ public final class TimedOutWrites {
   private static final long BYTES_MAX = 4 << 20;
 
   /** The memory of a write and its call, excluding the payload. */
-  private static final int WRITE_BYTES = 1024;
+  private static final long WRITE_BYTES = 1024;
 
   // This object's lock guards these fields. The apply lane reads `bytes` without it.
   private final SequencedMap<Long, PendingCommand<?>> byRequest = new LinkedHashMap<>();
@@ -57,7 +57,8 @@ public final class TimedOutWrites {
       if (write == null || !write.payload().equals(payload)) {
         return null;
       }
-      bytes -= bytesOf(byRequest.remove(requestId));
+      byRequest.remove(requestId);
+      bytes -= bytesOf(write);
       return write;
     }
   }

@@ -139,8 +139,9 @@ final class Recorder {
     if (!view.enabled()) {
       return CompletableFuture.completedFuture(new Actor("", true));
     }
+    VerifiedCaller login = caller.call() instanceof WaitingCall wait ? wait.login() : null;
     CompletionStage<Identity> identified =
-        caller.call() instanceof WaitingCall wait && wait.login() instanceof VerifiedCaller login
+        login != null
             ? CompletableFuture.completedFuture(login.identity())
             : authenticator.identify(caller, view);
     return identified

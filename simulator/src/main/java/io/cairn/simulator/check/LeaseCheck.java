@@ -71,10 +71,11 @@ public final class LeaseCheck {
     operations.forEach(operation -> byNumber.put(operation.number(), operation));
     Map<Long, Long> nextGrantNanos = new TreeMap<>();
     for (LogEntry entry : log.reversed()) {
+      Operation call = byNumber.get(entry.operation());
       if (entry.command() instanceof Command.LeaseGrant grant) {
         nextGrantNanos.put(grant.id(), entry.appliedNanos());
       } else if (entry.command() instanceof Command.LeaseRevoke revoke
-          && byNumber.get(entry.operation()) instanceof Operation call
+          && call != null
           && call.isOk()) {
         long until = nextGrantNanos.getOrDefault(revoke.id(), Long.MAX_VALUE);
         promises.stream()

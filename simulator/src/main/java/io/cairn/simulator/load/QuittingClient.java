@@ -72,7 +72,7 @@ public final class QuittingClient {
     if (!up.isEmpty()) {
       call(up.get(rng.below(up.size())), ++lease);
     }
-    queue.after(slowness * (1 + rng.below(600)) * MILLI, "quitter rests", this::start);
+    queue.after(slowness * (1L + rng.below(600)) * MILLI, "quitter rests", this::start);
   }
 
   /** Stops the client from making new calls, and ends those that wait. */

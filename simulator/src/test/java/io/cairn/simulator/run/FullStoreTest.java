@@ -62,7 +62,7 @@ final class FullStoreTest {
     for (SimulatedMember member : members) {
       // A member judges by what it has applied, so each may add a write that the others lack.
       assertThat(member.kernel().published().state().index().recordBytes())
-          .isBetween(QUOTA, QUOTA * 11 / 10 + members.size() * VALUE_BYTES);
+          .isBetween(QUOTA, QUOTA * 11 / 10 + 3L * VALUE_BYTES);
     }
     SimulatedMember member = members.getFirst();
     DeleteRequest all = new DeleteRequest(KeyRange.ALL, false);
