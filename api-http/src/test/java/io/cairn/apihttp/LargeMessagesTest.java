@@ -170,7 +170,9 @@ final class LargeMessagesTest {
     Socket client = new Socket(address.getAddress(), address.getPort());
     clients.add(client);
     client.setSoTimeout(60_000);
-    client.getOutputStream().write((head + "\r\nHost: a\r\n\r\n" + body).getBytes(ISO_8859_1));
+    client
+        .getOutputStream()
+        .write((head + "\r\nHost: localhost\r\n\r\n" + body).getBytes(ISO_8859_1));
     return client;
   }
 

@@ -59,7 +59,7 @@ final class TlsResolver {
     }
     checks.add(() -> checkCertificate("listen-peer-urls", "peer-"));
     checks.add(this::checkPlainClientUrls);
-    checks.add(() -> checkDemands(CLIENT_DEMANDS, "trusted-ca-file", CLIENT_URLS.subList(0, 2)));
+    checks.add(() -> checkDemands(CLIENT_DEMANDS, "trusted-ca-file", CLIENT_URLS));
     checks.add(
         () -> checkDemands(PEER_DEMANDS, "peer-trusted-ca-file", List.of("listen-peer-urls")));
     List<String> errors = new ArrayList<>();

@@ -78,7 +78,7 @@ record Flood(
               scale ->
                   Collections.nCopies(
                       200 * scale,
-                      ascii("GET /kv/medium HTTP/1.1\r\nHost: x\r\n\r\n".repeat(1_000)))
+                      ascii("GET /kv/medium HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(1_000)))
                       .stream()),
           manyConnections(
               "unfinished HTTP/2 headers",

@@ -70,7 +70,7 @@ final class BadRequestsTest {
   /** A raw request and the expected prefix of the response. */
   private record Wire(String request, String response) {}
 
-  private static final String CLOSE = "Host: a\r\nConnection: close\r\n";
+  private static final String CLOSE = "Host: localhost\r\nConnection: close\r\n";
 
   private static final List<Wire> WIRES =
       List.of(
