@@ -213,6 +213,7 @@ final class RoutesTest {
             "--key-file=" + key,
             "--trusted-ca-file=" + trusted,
             "--client-cert-auth",
+            "--cors=https://other.example",
             "--audit-log=" + audit)) {
       server.useTls(tls.context());
       var _ = server.enableUsers();
