@@ -37,7 +37,7 @@ jobs:
               "soak tools seeds races",
               "soak tools repetitions floods",
               "soak tools planted watchers",
-              "soak tools examples small outages",
+              "soak tools small outages",
               "soak tools loads numbered",
               "soak arm64",
               "soak guest"
