@@ -114,8 +114,7 @@ restore:
   path: ""
   # For a file without a checksum, such as member/snap/db of a dead etcd.
   skipHashCheck: false
-  # By default the revision rises by a billion and the history is dropped, so that watchers start again. 0 keeps both.
-  # For a file that is older than an earlier restore, give a further billion.
+  # By default the revision rises and the history is dropped, so that watchers start again. 0 keeps both, for a move.
   bumpRevision: ""
   # Change this to run the same restore once more.
   id: ""

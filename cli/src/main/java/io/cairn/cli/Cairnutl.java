@@ -121,7 +121,7 @@ public final class Cairnutl {
     root.addSubcommand("plugins", PluginsCommand.specification(backends).addOption(help()));
     root.addSubcommand("rollout-check", RolloutCheck.specification().addOption(help()));
     CommandSpec snapshot = SnapshotArguments.group().addOption(help());
-    snapshot.addSubcommand("save", SnapshotSaveCommand.specification().addOption(help()));
+    snapshot.addSubcommand("save", SnapshotSaveCommand.specification(backends).addOption(help()));
     snapshot.addSubcommand("status", SnapshotStatusCommand.specification().addOption(help()));
     snapshot.addSubcommand(
         "restore", SnapshotRestoreCommand.specification(backends, founding).addOption(help()));

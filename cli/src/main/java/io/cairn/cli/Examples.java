@@ -22,8 +22,8 @@ final class Examples {
               "Restore a backup as a single member",
               "snapshot restore backup.db --data-dir restored"),
           new Example(
-              "Restore a backup, and make clients' caches reload",
-              "snapshot restore backup.db --bump-revision 1000000000 --mark-compacted"),
+              "Move from etcd, with revisions and history",
+              "snapshot restore etcd.db --bump-revision 0"),
           new Example(
               "Move a stopped member to another backend",
               "migrate --data-dir default.etcd --from rocksdb --to lmdb"),

@@ -11,8 +11,7 @@ final class ExamplesTest {
     assertThat(ToolRun.of("--help").out())
         .contains("Examples:", "cairnutl migrate --", "cairnutl snapshot restore backup.db");
     assertThat(ToolRun.of("snapshot", "--help").out())
-        .contains(
-            "  cairnutl snapshot restore backup.db --bump-revision 1000000000 --mark-compacted\n")
+        .contains("  cairnutl snapshot restore etcd.db --bump-revision 0\n")
         .doesNotContain("cairnutl migrate");
     assertThat(ToolRun.of("version", "--help").out()).doesNotContain("Examples:");
   }

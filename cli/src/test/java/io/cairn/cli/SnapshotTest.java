@@ -195,11 +195,10 @@ final class SnapshotTest {
         .isEqualTo(new ToolRun(1, "", "Error: open " + other + ": no such file or directory\n"));
     assertThat(run("snapshot", "status", file, "-w", "yaml"))
         .isEqualTo(new ToolRun(4, "", "Error: unsupported output format\n"));
-    assertThat(run("snapshot", "restore", file, "--bump-revision", "10"))
-        .isEqualTo(new ToolRun(128, "", "Error: --bump-revision requires --mark-compacted\n"));
     assertThat(run("snapshot", "restore", file, "--bump-revision=-1", "--mark-compacted").err())
         .startsWith("Error: invalid argument \"-1\" for \"--bump-revision\" flag");
-    assertThat(run("snapshot", "restore", file, "--mark-compacted").exitCode()).isEqualTo(128);
+    assertThat(run("snapshot", "restore", file, "--mark-compacted", "--bump-revision=0").exitCode())
+        .isEqualTo(128);
     assertThat(run("snapshot", "restor3", file).err())
         .startsWith("Error: unknown command \"restor3\" for \"cairnutl snapshot\"");
   }
@@ -246,6 +245,20 @@ final class SnapshotTest {
     }
   }
 
+  @Test
+  void stoppedMemberIsSavedFromItsDirectory() throws IOException {
+    Path file = new TestBackup().keys(10).write(scratch.resolve("b.db"));
+    Path data = scratch.resolve("data");
+    assertThat(restore(file, "m1", data).exitCode()).isZero();
+    String saved = scratch.resolve("saved.db").toString();
+
+    assertThat(run("snapshot", "save", saved, "--data-dir=" + data).exitCode()).isZero();
+
+    assertThat(run("hashkv", saved).out())
+        .isNotEmpty()
+        .isEqualTo(run("hashkv", file.toString()).out());
+  }
+
   /** Members restored from the same file form a cluster, and no others can join. */
   @Test
   void clusterIdDependsOnRestoredContent() throws IOException {
@@ -255,8 +268,7 @@ final class SnapshotTest {
     long one = clusterOf(file, "m1", "one");
     assertThat(clusterOf(file, "m2", "two", "--backend", "sqlite")).isEqualTo(one);
     assertThat(clusterOf(other, "m3", "three")).isNotEqualTo(one);
-    assertThat(clusterOf(file, "m3", "bumped", "--bump-revision", "9", "--mark-compacted"))
-        .isNotEqualTo(one);
+    assertThat(clusterOf(file, "m3", "moved", "--bump-revision", "0")).isNotEqualTo(one);
     assertThat(identity(scratch.resolve("one")).incarnation())
         .isNotEqualTo(identity(scratch.resolve("two")).incarnation());
   }

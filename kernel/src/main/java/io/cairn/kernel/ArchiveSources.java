@@ -2,6 +2,7 @@
 package io.cairn.kernel;
 
 import io.cairn.kernel.apply.Snapshots;
+import io.cairn.kernel.cluster.RevisionRaise;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.kernel.state.ChangeJournal;
 import io.cairn.kernel.state.FlushedEngine;
@@ -21,6 +22,7 @@ public record ArchiveSources(
     FlushedEngine flushed,
     RevisionPins pins,
     Snapshots snapshots,
+    RevisionRaise raise,
     Rng rng) {
   public State state() {
     return context.statePublisher().state();

@@ -6,6 +6,7 @@ import io.cairn.kernel.admission.HeapShares;
 import io.cairn.kernel.admission.WriteAdmission;
 import io.cairn.kernel.availability.AvailabilityMonitor;
 import io.cairn.kernel.cluster.ClusterFacade;
+import io.cairn.kernel.cluster.Departure;
 import io.cairn.kernel.cluster.FeatureGate;
 import io.cairn.kernel.cluster.JoinMode;
 import io.cairn.kernel.cluster.MemberLifecycle;
@@ -13,6 +14,7 @@ import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.cluster.MembershipLog;
 import io.cairn.kernel.cluster.NetworkHealth;
 import io.cairn.kernel.cluster.PeerHealth;
+import io.cairn.kernel.cluster.RevisionRaise;
 import io.cairn.kernel.command.FeatureLevel;
 import io.cairn.kernel.directory.EngineHome;
 import io.cairn.kernel.inspection.IndexScans;
@@ -121,6 +123,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   /**
    * What the kernel does on behalf of the member around it.
    *
+   * @param incarnation identifies the member's data directory
    * @param joinMode how the member takes part in automatic membership changes
    * @param learnerServesReads whether a learner serves linearizable reads, watches and logins
    * @param scrubNanos the period in which the whole engine is verified; 0 for never
@@ -129,6 +132,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
    * @param labels what the member announces in addition to its features
    */
   public record Policy(
+      long incarnation,
       JoinMode joinMode,
       boolean learnerServesReads,
       long scrubNanos,
@@ -136,7 +140,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
       Optional<ClientMemory> clients,
       List<String> labels) {
     public static final Policy NONE =
-        new Policy(JoinMode.MANUAL, false, 0, Optional.empty(), Optional.empty(), List.of());
+        new Policy(0, JoinMode.MANUAL, false, 0, Optional.empty(), Optional.empty(), List.of());
   }
 
   private final Replica replica;
@@ -291,6 +295,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
             context,
             replica.members,
             parts.network(),
+            policy.incarnation(),
             policy.joinMode(),
             policy.labels(),
             cluster,
@@ -394,7 +399,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
    * Returns a stage that completes, on a lane, when this member has been removed from the cluster
    * and must stop.
    */
-  public CompletionStage<Void> departed() {
+  public CompletionStage<Departure> departed() {
     return memberLifecycle.departed();
   }
 
@@ -406,6 +411,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
         replica.flush,
         replica.pins,
         replica.transfers,
+        new RevisionRaise(context, replica.members),
         rng.split("archive"));
   }
 

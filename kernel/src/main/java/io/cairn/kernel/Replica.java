@@ -144,6 +144,8 @@ final class Replica implements AutoCloseable {
             new StateStore(parts.engine(), index));
     this.statePublisher = new StatePublisher(state);
     this.memberStatus = new MemberStatus(options, policy.learnerServesReads());
+    memberStatus.disputed(alarms.isDisputed());
+    statePublisher.listen((_, _) -> memberStatus.disputed(alarms.isDisputed()));
     this.background = background;
     this.traces =
         new ProposalTraces(environment.tracer(), memberStatus, new PeerCalls(parts.network()));

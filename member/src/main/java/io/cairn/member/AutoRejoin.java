@@ -119,7 +119,7 @@ final class AutoRejoin {
     return removed;
   }
 
-  private Joiner.Environment joinEnvironment() {
+  Joiner.Environment joinEnvironment() {
     return new Joiner.Environment(
         network,
         environment.scheduler(),

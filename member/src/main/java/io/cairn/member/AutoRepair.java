@@ -48,6 +48,7 @@ final class AutoRepair {
 
   private final MemberSettings settings;
   private final MemberHost host;
+  private final ForceOption force;
   private final Disk disk;
   private final Repairs repairs;
   private final TimeSource time;
@@ -78,6 +79,7 @@ final class AutoRepair {
   AutoRepair(
       MemberSettings settings,
       MemberHost host,
+      ForceOption force,
       ConsensusSource consensus,
       Disk disk,
       Repairs repairs,
@@ -85,6 +87,7 @@ final class AutoRepair {
       EventLog log) {
     this.settings = settings;
     this.host = host;
+    this.force = force;
     this.stopped = consensus.stopped();
     this.disk = disk;
     this.repairs = repairs;
@@ -98,16 +101,19 @@ final class AutoRepair {
    * #fetch} a snapshot instead of opening the store.
    */
   Optional<Finding> prepare(EngineDirectories engines, Consensus consensus) throws IOException {
-    // Disable repairs under --force-new-cluster. A repair restarts the server with the same
-    // options, which would remove any members that have joined since the last start.
-    if (settings.upkeep().autoRepair()
-        && !settings.start().forceNew()
-        && EngineRebuild.isPossibleWith(consensus)) {
-      source = () -> !consensus.needsMajority() || stopped.hasMetOthers(disk);
+    if (settings.upkeep().autoRepair() && EngineRebuild.isPossibleWith(consensus)) {
+      // Until a forced start has finished, this engine is the only copy.
+      source =
+          () -> !force.isPending() && (!consensus.needsMajority() || stopped.hasMetOthers(disk));
     }
     Optional<Finding> cause = rebuild.findCause(engines);
+    if (force.isPending() && cause.isPresent()) {
+      force.requireAcceptedLoss(
+          "the storage engine is marked as damaged (" + cause.get().text() + ")");
+    }
     StartAction.Engine action =
-        StartAction.Engine.decide(cause.isPresent(), source != null, consensus.needsMajority());
+        StartAction.Engine.decide(
+            cause.isPresent(), source != null && !force.isPending(), consensus.needsMajority());
     switch (action) {
       case USE -> {}
       case USE_DAMAGED -> rebuild.skip(cause.orElseThrow());
@@ -160,12 +166,14 @@ final class AutoRepair {
     return reported;
   }
 
+  /** Takes the engine of a member that has taken over for the right one. */
+  void trustEngine() throws IOException {
+    rebuild.cancel();
+  }
+
   /** Marks a pending rebuild as finished. Call this method once the member is up to date. */
   void finish(Kernel kernel) throws IOException {
     hasRun = true;
-    if (settings.start().forceNew()) {
-      rebuild.cancel();
-    }
     rebuild.finish(kernel.corruptionAlarm());
   }
 

@@ -95,6 +95,11 @@ public final class Bootstrap {
     return origin.initial().getOrDefault(name, origin.advertisedPeerUrls());
   }
 
+  /** Whether this member's name sorts first among the initial members. */
+  boolean goesFirst() {
+    return origin.initial().keySet().stream().allMatch(other -> name.compareTo(other) <= 0);
+  }
+
   /** The configured peer URLs of the other members. */
   List<String> contacts() {
     return without(origin.initial().values().stream().flatMap(List::stream).toList(), peerUrls());
@@ -198,20 +203,27 @@ public final class Bootstrap {
    * The check passes if no member responds, because the whole cluster may be starting for the first
    * time.
    */
-  CompletableFuture<Joiner.Ids> found() {
+  CompletableFuture<Founder> found() {
     Joiner.Ids ids = founderIds();
-    CompletableFuture<?>[] checks =
-        askOthers(GUARD_SECONDS).stream()
-            .map(asked -> asked.thenAccept(each -> refuseIfBootstrapped(ids, each.description())))
-            .toArray(CompletableFuture<?>[]::new);
-    return CompletableFuture.allOf(checks).thenApply(_ -> ids);
+    List<CompletableFuture<Response>> asked = askOthers(GUARD_SECONDS);
+    return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
+        .thenApply(_ -> {
+          boolean isFirst = true;
+          for (CompletableFuture<Response> response : asked) {
+            ClusterDescription cluster = response.join().description();
+            if (cluster != null && cluster.clusterId() == ids.clusterId()) {
+              refuseIfBootstrapped(ids, cluster);
+              isFirst = false;
+            }
+          }
+          return new Founder(ids, isFirst);
+        });
   }
 
-  private static void refuseIfBootstrapped(
-      Joiner.Ids ids, @Nullable ClusterDescription description) {
-    if (description == null || description.clusterId() != ids.clusterId()) {
-      return;
-    }
+  /** A founder's ids, and whether none of its peers runs the cluster yet. */
+  record Founder(Joiner.Ids ids, boolean isFirst) {}
+
+  private static void refuseIfBootstrapped(Joiner.Ids ids, ClusterDescription description) {
     long self = ids.memberId();
     Member known = description.membership().findMember(self).orElse(null);
     if (known != null && !known.clientUrls().isEmpty()) {

@@ -21,7 +21,8 @@ interface ConsensusModule {
 
   @Provides
   @Singleton
-  static Consensus consensus(ConsensusSource source, MemberSettings settings, DataDirectory home) {
+  static Consensus consensus(
+      ConsensusSource source, MemberSettings settings, DataDirectory home, ForceOption force) {
     MemberIdentity self = home.identity();
     MemberSettings.Log log = settings.log();
     ConsensusOptions options =
@@ -39,7 +40,7 @@ interface ConsensusModule {
             log.waitingProposalsMax(),
             false,
             log.snapshotBytesPerSecondMax(),
-            settings.start().forceNew(),
+            force.isPending(),
             log.initialElectionTickAdvance());
     return source.factory().apply(options);
   }

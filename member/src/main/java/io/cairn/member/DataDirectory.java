@@ -38,6 +38,8 @@ final class DataDirectory {
   private final Lazy<SharedLogReplication> shared;
   private final Founders founders;
   private final AutoRejoin rejoin;
+  private final ForceOption force;
+  private final ArchiveGuard archiveGuard;
   private final Repairs repairs;
   private final Rng rng;
   private final EventLog log;
@@ -63,6 +65,8 @@ final class DataDirectory {
       Lazy<SharedLogReplication> shared,
       Founders founders,
       AutoRejoin rejoin,
+      ForceOption force,
+      ArchiveGuard archiveGuard,
       Repairs repairs,
       Rng rng,
       EventLog log) {
@@ -74,6 +78,8 @@ final class DataDirectory {
     this.shared = shared;
     this.founders = founders;
     this.rejoin = rejoin;
+    this.force = force;
+    this.archiveGuard = archiveGuard;
     this.repairs = repairs;
     this.rng = rng;
     this.log = log;
@@ -92,6 +98,7 @@ final class DataDirectory {
     volume.disk().createDirectories(MemberDirectory.MEMBER);
     volume.lock();
     repairs.load();
+    force.load();
     found = read();
     act(
         steps,
@@ -125,7 +132,7 @@ final class DataDirectory {
 
   private boolean holds(StartAction.Fact fact) throws IOException {
     return switch (fact) {
-      case FORCED -> settings.start().forceNew();
+      case FORCED -> force.isPending();
       case JOINS -> settings.cluster().joins();
       case MAY_ASK_PEERS -> replication.rejoins() && !founders.discover().contacts().isEmpty();
       case SOLE_FOUNDER -> !settings.cluster().joins() && settings.cluster().initial().size() == 1;
@@ -157,11 +164,17 @@ final class DataDirectory {
     Steps.Step<Joiner.Ids> begin = ids -> beginCluster(ids, steps, create);
     switch (StartAction.decide(this::holds)) {
       case OPEN -> boot.run(found.orElseThrow());
-      case FOUND -> steps.after(founders.discover().found(), begin);
+      case FOUND ->
+          steps.after(
+              founders.discover().found(),
+              self -> (self.isFirst() ? begin : create).run(self.ids()));
       case JOIN -> steps.after(founders.discover().join(steps.executor()), create);
       case ASK_PEERS -> {
         volume.requireUnusedLog(stopped);
-        Joiner joiner = rejoin.joiner(host.firstState().isPresent());
+        Joiner joiner =
+            rejoin.joiner(
+                host.firstState().isPresent()
+                    || (archiveGuard.isOn() && founders.discover().goesFirst()));
         steps.after(
             steps.untilEnd(joiner.start()), ids -> (joiner.isFirst() ? begin : create).run(ids));
       }
@@ -178,7 +191,14 @@ final class DataDirectory {
         directory.markUnstarted(found.orElseThrow());
         beginAnew(steps, next);
       }
-      case OPEN_STORE, JOIN_STORE -> create.run(shared.get().join());
+      case OPEN_STORE, JOIN_STORE -> {
+        if (archiveGuard.isOn()
+            && shared.get().isSeedable()
+            && shared.get().findStore().isEmpty()) {
+          archiveGuard.check();
+        }
+        create.run(shared.get().join());
+      }
       case RENEW_ID -> boot.run(shared.get().renew(found.orElseThrow()));
       case SEED -> boot.run(shared.get().seed(found.orElseThrow(), storage));
       case REFUSE_OTHER_BACKEND ->
@@ -190,9 +210,9 @@ final class DataDirectory {
               "--initial-cluster-state=existing is set, but the database has no such store;"
                   + " check the database and the schema, or start this member again when the"
                   + " first member is ready");
-      case REFUSE_EMPTY_SEED ->
+      case REFUSE_EMPTY_SURVIVOR ->
           throw new StartRefusal(
-              "--force-new-cluster creates the store from this member's data, but '%s' has none; check --data-dir, or omit the option to create an empty store"
+              "--force-new-cluster continues with this member's data, but '%s' has none; check --data-dir, choose another member, or omit the option"
                   .formatted(volume.path()));
       case REFUSE_OVERWRITE ->
           throw new StartRefusal(
@@ -204,11 +224,13 @@ final class DataDirectory {
   private void beginCluster(Joiner.Ids ids, Steps steps, Steps.Step<Joiner.Ids> create)
       throws IOException {
     Optional<FirstState> first = host.firstState();
-    if (first.isPresent() && first.get().prepare()) {
+    if (first.isPresent()) {
+      first.get().restore();
       steps.end(
           new StartResult.Restart(
               "the data directory has been restored; start the member again", false));
     } else {
+      archiveGuard.check();
       create.run(ids);
     }
   }
@@ -242,9 +264,10 @@ final class DataDirectory {
   private MemberIdentity create(Joiner.Ids ids) throws IOException {
     isNew = true;
     joinedMembers = ids.members();
-    return directory
-        .createUnstarted(storage.backend(), ids.clusterId(), ids.memberId(), rng.next())
-        .nextBoot();
+    MemberIdentity created =
+        directory.createUnstarted(storage.backend(), ids.clusterId(), ids.memberId(), rng.next());
+    force.useUp(); // A new directory is no survivor.
+    return created.nextBoot();
   }
 
   /**

@@ -47,10 +47,15 @@ interface KernelModule {
 
   @Provides
   static Kernel.Policy policy(
-      MemberSettings settings, Replication replication, AutoRepair repair, MemberHost host) {
+      MemberSettings settings,
+      Replication replication,
+      AutoRepair repair,
+      MemberHost host,
+      DataDirectory home) {
     List<String> labels = new ArrayList<>(host.plugins().labels());
     host.initialUsers().ifPresent(_ -> labels.add(FirstUse.AWAITS_USERS));
     return new Kernel.Policy(
+        home.identity().incarnation(),
         replication.joinMode(),
         settings.start().learnerServesReads(),
         settings.upkeep().scrubNanos(),

@@ -32,7 +32,7 @@ public interface MemberHost {
     return Optional.empty();
   }
 
-  /** Present if this member decides what a new cluster begins with. */
+  /** Present if this member restores what a new cluster begins with. */
   default Optional<FirstState> firstState() {
     return Optional.empty();
   }
@@ -75,8 +75,8 @@ public interface MemberHost {
   default void connected(Kernel kernel) {}
 
   /**
-   * Called on a lane if peers prove after the start that the log is lost. The next start rejoins.
-   * If this method returns, the member fails.
+   * Called on a lane if peers prove after the start that the log is lost, or that another member
+   * has taken over. The next start rejoins. If this method returns, the member stops.
    */
   default void restartToRejoin() {}
 }

@@ -6,6 +6,7 @@ import static io.cairn.spi.environment.EventLog.field;
 import dagger.Lazy;
 import io.cairn.archive.archiver.Archiver;
 import io.cairn.kernel.Kernel;
+import io.cairn.kernel.cluster.Departure;
 import io.cairn.kernel.cluster.FirstUse;
 import io.cairn.kernel.cluster.IdAssignedException;
 import io.cairn.kernel.cluster.MemberIds;
@@ -39,6 +40,16 @@ import org.jspecify.annotations.Nullable;
  */
 @Singleton
 public final class MemberRun implements AutoCloseable {
+  private static final String SUPERSEDED =
+      "another member has taken over with --force-new-cluster, and has kept all that this one had"
+          + " committed; add this member again, and start it with an empty data directory, which"
+          + " --auto-rejoin does";
+  private static final String FORKED =
+      "another member has taken over with --force-new-cluster, but lacks entries that this one has"
+          + " committed, so this member stops and keeps its files. To keep the other member's"
+          + " history, add this member again, and start it with an empty data directory. To keep"
+          + " this one, stop all other members, and start this one with --force-new-cluster";
+
   /** The parts that can be created only when the directory is open. */
   static final class Parts {
     private final Lazy<Consensus> consensus;
@@ -46,6 +57,7 @@ public final class MemberRun implements AutoCloseable {
     private final Lazy<EngineRebuild.Parts> rebuild;
     private final Lazy<Kernel> kernel;
     private final Lazy<Optional<Archiver>> archiver;
+    private final Lazy<ForcedStart> forcedStart;
 
     @Inject
     Parts(
@@ -53,12 +65,14 @@ public final class MemberRun implements AutoCloseable {
         Lazy<EngineDirectories> engines,
         Lazy<EngineRebuild.Parts> rebuild,
         Lazy<Kernel> kernel,
-        Lazy<Optional<Archiver>> archiver) {
+        Lazy<Optional<Archiver>> archiver,
+        Lazy<ForcedStart> forcedStart) {
       this.consensus = consensus;
       this.engines = engines;
       this.rebuild = rebuild;
       this.kernel = kernel;
       this.archiver = archiver;
+      this.forcedStart = forcedStart;
     }
   }
 
@@ -68,11 +82,12 @@ public final class MemberRun implements AutoCloseable {
   private final Replication replication;
   private final AutoRepair repair;
   private final AutoRejoin rejoin;
+  private final ForceOption force;
   private final MemberNetwork network;
   private final Parts parts;
   private final EventLog log;
   private final CompletableFuture<StartResult> result = new CompletableFuture<>();
-  private final CompletableFuture<Void> departed = new CompletableFuture<>();
+  private final CompletableFuture<Departure> departed = new CompletableFuture<>();
 
   /** Completes if peers prove during the start that the log is lost. It is cancelled afterwards. */
   private final CompletableFuture<ConsensusException> loss = new CompletableFuture<>();
@@ -89,6 +104,7 @@ public final class MemberRun implements AutoCloseable {
       Replication replication,
       AutoRepair repair,
       AutoRejoin rejoin,
+      ForceOption force,
       MemberNetwork network,
       Parts parts,
       EventLog log) {
@@ -98,6 +114,7 @@ public final class MemberRun implements AutoCloseable {
     this.replication = replication;
     this.repair = repair;
     this.rejoin = rejoin;
+    this.force = force;
     this.network = network;
     this.parts = parts;
     this.log = log;
@@ -142,6 +159,26 @@ public final class MemberRun implements AutoCloseable {
     }
     Kernel kernel = parts.kernel.get();
     opened = Optional.of(kernel);
+    if (takesOver()) {
+      parts
+          .forcedStart
+          .get()
+          .prepare(
+              kernel,
+              parts.consensus.get(),
+              home.identity(),
+              steps,
+              _ -> startKernel(kernel, steps));
+    } else {
+      startKernel(kernel, steps);
+    }
+  }
+
+  private boolean takesOver() {
+    return force.isPending() && replication.sharedLogName().isEmpty();
+  }
+
+  private void startKernel(Kernel kernel, Steps steps) throws IOException {
     host.publish(kernel);
     archiver = parts.archiver.get();
     StoreFutures.relay(kernel.departed(), departed);
@@ -150,10 +187,9 @@ public final class MemberRun implements AutoCloseable {
     home.recordFirstStart();
     CompletableFuture<?> settled =
         CompletableFuture.anyOf(announced, departed, loss).handle((_, _) -> true);
+    // A survivor contacts no former peer, because its directory may be a copy.
     CompletableFuture<?> mayConnect =
-        replication.startsAlone()
-            ? CompletableFuture.anyOf(announced, departed)
-            : CompletableFuture.allOf();
+        takesOver() ? CompletableFuture.anyOf(announced, departed) : CompletableFuture.allOf();
     steps.after(
         mayConnect,
         _ -> {
@@ -171,7 +207,10 @@ public final class MemberRun implements AutoCloseable {
 
   private void fetchEngine(Finding damage, Steps steps) throws IOException {
     // No leader would send a snapshot to a removed member.
-    var _ = steps.untilEnd(rejoin.watchRemoval(home.identity())).thenAccept(departed::complete);
+    var _ =
+        steps
+            .untilEnd(rejoin.watchRemoval(home.identity()))
+            .thenRun(() -> departed.complete(Departure.REMOVED));
     EngineRebuild.Fetch begun = repair.fetch(parts.rebuild.get(), damage);
     fetch = Optional.of(begun);
     // Consensus has accepted the log by now. If the log is lost, a record of the rebuild would only
@@ -218,6 +257,10 @@ public final class MemberRun implements AutoCloseable {
   }
 
   private void serve(Kernel kernel, Steps steps) throws IOException {
+    if (force.isPending()) {
+      repair.trustEngine();
+      force.useUp();
+    }
     rejoin.started(home.identity().memberId());
     boolean compares = settings.start().comparesData() && home.identity().boot() > 1;
     steps.after(
@@ -256,7 +299,13 @@ public final class MemberRun implements AutoCloseable {
         explained(
             CompletableFuture.anyOf(created, departed),
             "cannot apply --initial-users-file or the root password"),
-        _ -> steps.end(departed.isDone() ? new StartResult.Removed() : serving(kernel, mayClose)));
+        _ -> {
+          if (departed.isDone()) {
+            leave(steps);
+          } else {
+            steps.end(serving(kernel, mayClose));
+          }
+        });
   }
 
   private StartResult serving(Kernel kernel, boolean mayClose) {
@@ -299,6 +348,11 @@ public final class MemberRun implements AutoCloseable {
 
   /** Ends the start of a member whose id has been removed from the cluster. */
   private void leave(Steps steps) throws IOException {
+    switch (departed.join()) {
+      case SUPERSEDED -> throw StartRefusal.logLost(SUPERSEDED);
+      case FORKED -> throw new StartRefusal(FORKED);
+      case REMOVED -> {}
+    }
     steps.after(
         replication.rejoins()
             ? rejoin.replacesRemoved(home.identity().memberId())
@@ -324,14 +378,16 @@ public final class MemberRun implements AutoCloseable {
             ? new StartResult.Refused(home.describe(io), List.of(), io)
             : new StartResult.Refused(failure);
     Restart restart =
-        new Restart(refused.message(), replication.rejoins() && StartRefusal.isLogLost(failure));
+        new Restart(
+            refused.message(),
+            replication.rejoins() && !force.isPending() && StartRefusal.isLogLost(failure));
     if (repairsAtNextStart(failure)) {
       log.error(
           "the storage engine is damaged; restarting to rebuild it",
           field("error", restart.reason()));
     } else if (restart.rejoins()) {
       log.warn(
-          "this member has lost its log; restarting to rejoin its cluster",
+          "this member cannot keep its id; restarting to rejoin its cluster",
           field("error", restart.finding()));
     } else {
       return refused;
@@ -365,9 +421,27 @@ public final class MemberRun implements AutoCloseable {
     return repair.repairsAtNextStart(failure);
   }
 
-  /** Completes when this member has been removed from its cluster and has to stop. */
+  /**
+   * Completes when this member has been removed from its cluster and has to stop. Call this once.
+   */
   public CompletionStage<Void> departed() {
-    return departed;
+    return result
+        .thenCompose(started ->
+            started instanceof StartResult.Serving
+                ? departed
+                : departed.thenApply(_ -> Departure.REMOVED))
+        .thenAccept(how -> {
+          switch (how) {
+            case SUPERSEDED -> {
+              log.warn(SUPERSEDED);
+              if (replication.rejoins()) {
+                host.restartToRejoin();
+              }
+            }
+            case FORKED -> log.error(FORKED);
+            case REMOVED -> {}
+          }
+        });
   }
 
   /** Stops the continuous backup. The stage completes when the last changes have been uploaded. */

@@ -21,13 +21,18 @@ public record MemberSettings(InitialCluster cluster, Log log, Start start, Upkee
    * What the operator demands of this start.
    *
    * @param forceNew whether the member continues alone, or seeds a missing shared log
-   * @param acceptsDataLoss whether a seed may lack acknowledged writes
+   * @param acceptsDataLoss whether a forced start may use data that is incomplete or damaged
    * @param comparesData whether the member compares its data with its peers' before it serves
    * @param learnerServesReads whether a learner serves reads instead of asking for promotion
+   * @param requiresEmptyArchive whether an empty store may begin only while the archive has no data
    */
   public record Start(
-      boolean forceNew, boolean acceptsDataLoss, boolean comparesData, boolean learnerServesReads) {
-    public static final Start ORDINARY = new Start(false, false, false, false);
+      boolean forceNew,
+      boolean acceptsDataLoss,
+      boolean comparesData,
+      boolean learnerServesReads,
+      boolean requiresEmptyArchive) {
+    public static final Start ORDINARY = new Start(false, false, false, false, true);
   }
 
   /**

@@ -42,10 +42,9 @@ final class QuorumReplication implements Replication {
     return founders.known().firstEntries(self);
   }
 
-  /** A forced member has no cluster to rejoin. */
   @Override
   public JoinMode joinMode() {
-    if (!settings.upkeep().autoRejoin() || settings.start().forceNew()) {
+    if (!settings.upkeep().autoRejoin()) {
       return JoinMode.MANUAL;
     }
     return settings.start().learnerServesReads() ? JoinMode.LEARNER : JoinMode.VOTER;
@@ -60,12 +59,6 @@ final class QuorumReplication implements Replication {
       warnAboutOptions(founders.known(), members);
     }
     return kernel.start();
-  }
-
-  /** A forced directory may be a copy from a cluster that still runs. */
-  @Override
-  public boolean startsAlone() {
-    return settings.start().forceNew();
   }
 
   @Override

@@ -31,9 +31,6 @@ sealed interface Replication permits QuorumReplication, SharedLogReplication {
    */
   CompletionStage<Void> start(Kernel kernel) throws IOException;
 
-  /** Whether no peer may be contacted until that stage completes. */
-  boolean startsAlone();
-
   /** Called when a member stops because it has been removed. */
   void departed() throws IOException;
 }

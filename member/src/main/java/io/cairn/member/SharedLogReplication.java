@@ -90,11 +90,6 @@ final class SharedLogReplication implements Replication {
   }
 
   @Override
-  public boolean startsAlone() {
-    return false;
-  }
-
-  @Override
   public void departed() throws IOException {
     marks.recordRemoval();
     log.info("this member has been removed; at its next start it joins again as a new member");
@@ -172,7 +167,7 @@ final class SharedLogReplication implements Replication {
         && (wasShared
             ? isWhole
             : found.boot() == 1 && Seed.isRestored(engine, found.clusterId()))) {
-      // No client has used this state since its restore, which has already chosen the revision.
+      // No client has used this state since its restore, which has decided about a raise.
       MemberIdentity restored = rename(found.withIds(newClusterId(), found.memberId()));
       plugin.detach(disk, new Seen(stored.appliedIndex(), stored.revision()));
       // The mark precedes the count of this start. Otherwise a crash would leave what looks like a
@@ -186,12 +181,11 @@ final class SharedLogReplication implements Replication {
     }
     // The new cluster id comes first, so that the former log never continues the changed state.
     MemberIdentity founder = rename(found.withIds(newClusterId(), naming.newId(rng)));
-    long revision = Seed.rewrite(engine, founder.memberId(), seen.map(Seen::revision).orElse(0L));
-    plugin.detach(disk, new Seen(stored.appliedIndex(), revision));
+    Seed.rewrite(engine, founder.memberId());
+    plugin.detach(disk, new Seen(stored.appliedIndex(), stored.revision()));
     log.warn(
-        "creating a new cluster from this member's data; earlier revisions are marked as compacted",
-        field("kept-revision", stored.revision()),
-        field("new-revision", revision));
+        "creating a new cluster from this member's data",
+        field("kept-revision", stored.revision()));
     return founder;
   }
 

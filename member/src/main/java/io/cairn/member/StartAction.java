@@ -31,7 +31,7 @@ enum StartAction {
   REFUSE_OTHER_CONSENSUS,
   REFUSE_MISSING_LOG,
   REFUSE_MISSING_STORE,
-  REFUSE_EMPTY_SEED,
+  REFUSE_EMPTY_SURVIVOR,
   REFUSE_OVERWRITE;
 
   /**
@@ -56,7 +56,7 @@ enum StartAction {
 
   /** The options of a start, and what it finds. */
   enum Fact {
-    /** {@code --force-new-cluster}. */
+    /** {@code --force-new-cluster}, unless it is used up. */
     FORCED,
     /** {@code --initial-cluster-state=existing}. */
     JOINS,
@@ -125,6 +125,9 @@ enum StartAction {
 
   private static StartAction whenEmpty(Facts facts) throws IOException {
     if (!facts.hold(Fact.SHARED_LOG)) {
+      if (facts.hold(Fact.FORCED)) {
+        return REFUSE_EMPTY_SURVIVOR;
+      }
       if (facts.hold(Fact.MAY_ASK_PEERS)) {
         return ASK_PEERS;
       }
@@ -137,6 +140,6 @@ enum StartAction {
     if (facts.hold(Fact.STORE_EXISTS)) {
       return JOIN_STORE;
     }
-    return facts.hold(Fact.FORCED) ? REFUSE_EMPTY_SEED : REFUSE_MISSING_STORE;
+    return facts.hold(Fact.FORCED) ? REFUSE_EMPTY_SURVIVOR : REFUSE_MISSING_STORE;
   }
 }

@@ -66,7 +66,7 @@ final class BootstrapTest {
   void onlyFoundersLogBeginsWithMembers() throws Exception {
     Map<String, List<String>> initial = Map.of("a", List.of(A), "b", List.of(B));
     Bootstrap bootstrap = bootstrap("a", founding(initial, "t", A));
-    Joiner.Ids outcome = bootstrap.found().join();
+    Joiner.Ids outcome = bootstrap.found().join().ids();
 
     assertThat(bootstrap.firstEntries(identity(outcome.clusterId(), outcome.memberId())))
         .hasSize(2)
@@ -328,7 +328,9 @@ final class BootstrapTest {
   private Joiner.Ids decide(String name, InitialCluster origin) {
     Bootstrap bootstrap = bootstrap(name, origin);
     CompletableFuture<Joiner.Ids> ids =
-        origin.joins() ? bootstrap.join(Runnable::run) : bootstrap.found();
+        origin.joins()
+            ? bootstrap.join(Runnable::run)
+            : bootstrap.found().thenApply(Bootstrap.Founder::ids);
     if (ids.isCompletedExceptionally()) {
       throw (StartRefusal) ids.exceptionNow();
     }

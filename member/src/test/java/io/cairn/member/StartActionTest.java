@@ -25,7 +25,7 @@ import static io.cairn.member.StartAction.JOIN;
 import static io.cairn.member.StartAction.JOIN_STORE;
 import static io.cairn.member.StartAction.OPEN;
 import static io.cairn.member.StartAction.OPEN_STORE;
-import static io.cairn.member.StartAction.REFUSE_EMPTY_SEED;
+import static io.cairn.member.StartAction.REFUSE_EMPTY_SURVIVOR;
 import static io.cairn.member.StartAction.REFUSE_MISSING_LOG;
 import static io.cairn.member.StartAction.REFUSE_MISSING_STORE;
 import static io.cairn.member.StartAction.REFUSE_OTHER_BACKEND;
@@ -61,7 +61,7 @@ final class StartActionTest {
   static final List<Row> TABLE =
       List.of(
           row(FOUND, EMPTY),
-          row(FOUND, EMPTY, FORCED),
+          row(REFUSE_EMPTY_SURVIVOR, EMPTY, FORCED),
           row(JOIN, EMPTY, JOINS),
           row(ASK_PEERS, EMPTY, MAY_ASK_PEERS),
           row(ASK_PEERS, EMPTY, MAY_ASK_PEERS, JOINS),
@@ -86,7 +86,7 @@ final class StartActionTest {
           row(JOIN_STORE, EMPTY_SHARED, JOINS, STORE_EXISTS),
           row(JOIN_STORE, EMPTY_SHARED, FORCED, STORE_EXISTS),
           row(REFUSE_MISSING_STORE, EMPTY_SHARED, JOINS),
-          row(REFUSE_EMPTY_SEED, EMPTY_SHARED, FORCED),
+          row(REFUSE_EMPTY_SURVIVOR, EMPTY_SHARED, FORCED),
           row(OPEN, USED_SHARED),
           row(OPEN, USED_SHARED, STORE_EXISTS),
           row(OPEN, USED_SHARED, FORCED, STORE_EXISTS, STORE_IS_OWN),

@@ -45,8 +45,8 @@ public final class Restoration {
   /** The Raft term of the log entries that add the founding members. */
   public static final long TERM = 1;
 
-  /** The unit in which revisions are skipped. */
-  public static final long BUMP_STEP = 1_000_000_000;
+  /** The bump with which the clock alone chooses the new revision. */
+  public static final long RAISE = 1;
 
   /**
    * The grant index of every restored lease. A grant index is the log index of the entry that
@@ -60,7 +60,7 @@ public final class Restoration {
   /**
    * A summary of the restored content.
    *
-   * @param revision the store's revision
+   * @param revision the store's revision before any raise
    * @param compactRevision the oldest readable revision, or -1 if all revisions are readable
    * @param rows the number of rows in all tables
    * @param bytes the size of their keys and values
@@ -78,9 +78,9 @@ public final class Restoration {
    * Prepares to restore {@code backup}.
    *
    * @param founders the entries with which the log of the new cluster begins
-   * @param bump the number to add to the revision. If it is nonzero, all revisions up to the bumped
-   *     revision are marked as compacted. This keeps watchers from confusing new revisions with
-   *     revisions that they have already seen
+   * @param bump 0 keeps the revision and the history. Otherwise the new cluster {@linkplain
+   *     io.cairn.kernel.cluster.RevisionRaise raises its revision} before it serves, also above
+   *     this number
    */
   public Restoration(Backup backup, List<ConfigurationChange> founders, long bump) {
     this(new BackupSource(backup), founders, bump);
@@ -94,11 +94,6 @@ public final class Restoration {
     this.source = source;
     this.founders = List.copyOf(founders);
     this.bump = bump;
-  }
-
-  /** Returns a bump that raises {@code revision} well above {@code highest}. */
-  public static long bumpBeyond(long revision, long highest) {
-    return Math.ceilDiv(highest - revision + BUMP_STEP / 10, BUMP_STEP) * BUMP_STEP;
   }
 
   /** Writes everything to the empty {@code engine} and makes it durable. */
@@ -165,12 +160,11 @@ public final class Restoration {
       // The revision was taken from the last record in the history, but compaction may have removed
       // later records. The store's revision must be at least the compact revision.
       revision = Math.max(revision, compactRevision);
-      if (bump > 0) {
-        if (bump > HistoryEntries.REVISION_MAX - revision) {
-          throw new BackupException(
-              "--bump-revision: revision " + revision + " cannot be raised by " + bump);
-        }
-        revision += bump;
+      if (bump > HistoryEntries.REVISION_MAX) {
+        throw new BackupException("--bump-revision must be at most " + HistoryEntries.REVISION_MAX);
+      }
+      if (bump > revision) {
+        revision = bump;
         compactRevision = revision;
       }
       begin(Tables.LEASES);
@@ -235,6 +229,9 @@ public final class Restoration {
     for (ConfigurationChange founder : founders) {
       Reason refusal = registry.apply(founder, rows);
       InvariantViolation.check(refusal == null, "the initial members are distinct");
+    }
+    if (bump > 0) {
+      registry.demandRaise(rows);
     }
     if (hasUsers) {
       registry.raiseLevel(FeatureLevel.ACCESS_CONTROL, rows);

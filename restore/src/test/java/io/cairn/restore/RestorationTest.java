@@ -113,11 +113,15 @@ final class RestorationTest {
   }
 
   @Test
-  void revisionIsRaisedAndEverythingBeforeIsCompacted() throws IOException {
-    Restoration.Content content = restore(new EtcdBuckets().put("a", 2, 2, 1, 0), 1000);
+  void bumpDemandsARaiseAndIsItsFloor() throws IOException {
+    var _ = restore(new EtcdBuckets().put("a", 2, 2, 1, 0), 1000);
 
-    assertThat(numbers()).isEqualTo(new StoredNumbers(2, 1, 1002, 1002, -1));
-    assertThat(content.compactRevision()).isEqualTo(1002);
+    assertThat(numbers()).isEqualTo(new StoredNumbers(2, 1, 1000, 1000, -1));
+    MemberRegistry registry = new MemberRegistry();
+    try (StorageView view = engine.view()) {
+      registry.load(view);
+    }
+    assertThat(registry.awaitsRaise()).isTrue();
   }
 
   @Test

@@ -4,10 +4,8 @@ package io.cairn.distribution;
 import static io.cairn.spi.environment.EventLog.field;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.cairn.archive.format.Timeline;
 import io.cairn.distribution.config.ClusterOptions;
 import io.cairn.distribution.config.FirstStateOptions;
-import io.cairn.distribution.config.RepairOptions;
 import io.cairn.distribution.config.ServerConfig;
 import io.cairn.distribution.plugins.Choice;
 import io.cairn.environment.DirectoryStore;
@@ -47,7 +45,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Implements {@code --initial-restore} and {@code --initial-require-empty-archive} (decision 046).
+ * Implements {@code --initial-restore} (decision 046).
  *
  * <p>The first of the initial members restores a cluster of one, and the others join it. The
  * options may outlive all data directories, so the restore leaves a receipt at its source, and
@@ -84,8 +82,7 @@ final class InitialRestore implements FirstState {
     }
     if (parts.chosen(Choice.CONSENSUS).plugin() instanceof SharedLogPlugin) {
       throw new StartRefusal(
-          "--initial-restore and --initial-require-empty-archive do not work with a log in a"
-              + " database; restore with cairnutl");
+          "--initial-restore does not work with a log in a database; restore with cairnutl");
     }
     return config.get(ClusterOptions.ORIGIN).initial().keySet().stream()
         .min(Comparator.naturalOrder())
@@ -94,33 +91,11 @@ final class InitialRestore implements FirstState {
   }
 
   @Override
-  public boolean prepare() {
-    if (config.get(RepairOptions.FORCE_NEW_CLUSTER)) {
-      // A forced start has not asked the other members.
-      throw new StartRefusal(
-          "--force-new-cluster continues with this member's data, but it has none; choose another"
-              + " member");
-    }
+  public void restore() {
     try {
-      if (options.source().isEmpty()) {
-        requireEmptyArchive();
-        return false;
-      }
       useReceipts(this::restoreOnce);
-      return true;
     } catch (IOException e) {
       throw new StartRefusal("cannot begin a new cluster: " + FileFailure.describe(e), e);
-    }
-  }
-
-  private void requireEmptyArchive() throws IOException {
-    List<String> timelines = Timeline.listNames(archive.orElseThrow());
-    if (!timelines.isEmpty()) {
-      throw new StartRefusal(
-          ("no member has data, but the archive has the timelines %s; mount the members' volumes,"
-               + " or set --initial-restore=archive (in the chart, restore.from). To begin empty,"
-               + " use another archive")
-              .formatted(timelines));
     }
   }
 
@@ -130,9 +105,6 @@ final class InitialRestore implements FirstState {
    * wait.
    */
   void expire() {
-    if (options.source().isEmpty()) {
-      return;
-    }
     parts
         .scheduler()
         .lane("restore-receipt")

@@ -9,6 +9,7 @@ import io.cairn.distribution.config.ArchiveSettings;
 import io.cairn.distribution.config.ClientOptions;
 import io.cairn.distribution.config.ClusterOptions;
 import io.cairn.distribution.config.FeatureGates;
+import io.cairn.distribution.config.FirstStateOptions;
 import io.cairn.distribution.config.HistoryOptions;
 import io.cairn.distribution.config.InitialUsers;
 import io.cairn.distribution.config.MemberOptions;
@@ -187,7 +188,8 @@ final class MemberAssembly {
             config.get(RepairOptions.FORCE_NEW_CLUSTER),
             config.get(RepairOptions.ACCEPT_DATA_LOSS),
             config.get(FeatureGates.INITIAL_CORRUPT_CHECK),
-            config.get(ClusterOptions.LEARNER_SERVES_READS)),
+            config.get(ClusterOptions.LEARNER_SERVES_READS),
+            config.get(FirstStateOptions.REQUIRE_EMPTY_ARCHIVE)),
         new MemberSettings.Upkeep(
             config.get(RepairOptions.AUTO_REPAIR),
             config.get(RepairOptions.AUTO_REJOIN),
@@ -234,8 +236,7 @@ final class MemberAssembly {
             MemoryPlan.steadyHeapBytes(parts.heapBytes(), config.memoryBytes()),
             store,
             keys,
-            settings.policy(),
-            config.get(RepairOptions.FORCE_NEW_CLUSTER)));
+            settings.policy()));
   }
 
   private StorageEngine openEngine(StorageBackend backend, String directory, MemoryPlan plan) {
@@ -395,8 +396,7 @@ final class MemberAssembly {
 
     @Override
     public void restartToRejoin() {
-      exit.restartIfAllowed(
-          "other members refuse this data directory; restarting the process to rejoin");
+      exit.restartIfAllowed("this member cannot keep its id; restarting the process to rejoin");
     }
   }
 }

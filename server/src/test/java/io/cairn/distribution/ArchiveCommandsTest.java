@@ -264,7 +264,7 @@ final class ArchiveCommandsTest {
     try (EmbeddedServer server = start(data, archive)) {
       RangeResult all =
           join(server.store().kv().range(Caller.LOCAL, RangeRequest.of(KeyRange.ALL)));
-      assertThat(all.header().revision()).isEqualTo(1_000_000_003);
+      assertThat(all.header().revision()).isGreaterThan(4);
       assertThat(all.kvs()).map(kv -> KeyValueFormat.decode(kv).lease()).containsExactly(0L, 7L);
       var _ = join(server.store().lease().revoke(Caller.LOCAL, 7));
       awaitBases(archive, 2);
@@ -281,22 +281,21 @@ final class ArchiveCommandsTest {
   }
 
   @Test
-  void secondRestoreUsesNoRevisionAgainAndMembersGetTheSameBump() throws Exception {
+  void secondRestoreUsesNoRevisionAgain() throws Exception {
     String timeline = "--timeline=" + archive.relativize(files(archive).getFirst()).getName(0);
     String pair = "--initial-cluster=default=http://localhost:2380,other=http://localhost:2381";
-    assertThat(ok(restore("early", timeline, pair)).err())
-        .contains("--to-revision 2 --bump-revision 1000000000");
+    assertThat(ok(restore("early", timeline, pair)).err()).contains("--to-revision 2");
     ok(restore("first", timeline));
-    try (var _ = start(directory.resolve("first"), archive)) {
+    ok(restore("second", timeline));
+    long used;
+    try (var first = start(directory.resolve("first"), archive)) {
+      used = first.client().put("key", "first");
       awaitBases(archive, 2);
     }
 
-    assertThat(ok(restore("second", timeline)).err()).contains("2000000002");
-    assertThat(error(restore("late", timeline, pair)))
-        .contains("1000000002", "--bump-revision 2000000000");
-    assertThat(ok(restore("late", timeline, pair, "--bump-revision=2000000000")).err())
-        .contains("2000000002")
-        .doesNotContain("highest-archived-revision");
+    try (var second = start(directory.resolve("second"), archive)) {
+      assertThat(second.client().put("key", "second")).isGreaterThan(used).isLessThan(1L << 53);
+    }
     assertThat(ok(restore("unbumped", timeline, "--bump-revision=0")).err())
         .contains("highest-archived-revision");
   }
@@ -359,8 +358,10 @@ final class ArchiveCommandsTest {
   }
 
   @Test
-  void serverStartsAndServesWithoutItsArchive() throws Exception {
+  void serverWithDataStartsAndServesWithoutItsArchive() throws Exception {
     Path late = directory.resolve("mounted later");
+
+    start(directory.resolve("data"), Files.createDirectory(directory.resolve("first"))).close();
 
     try (EmbeddedServer server = start(directory.resolve("data"), late)) {
       var _ =

@@ -112,7 +112,7 @@ function leadership(state) {
       title: 'The majority is lost: the cluster accepts no writes',
       remedy: `Writes need ${majority(state)} voting members, but ${names(lost)} ${lost.length === 1 ? 'is' : 'are'} down or cut off. `
         + 'Start them or repair the network, and the cluster resumes by itself. Only if they are gone for good, restart one '
-        + 'remaining member once with --force-new-cluster. That discards the writes that only the lost members had.',
+        + 'remaining member with --force-new-cluster. That discards the writes that only the lost members had.',
     };
   }
   return !hasLeader && {
@@ -167,6 +167,14 @@ function alarms(state) {
     const where = names(raised.filter(([, , kind]) => kind === alarm)
       .map(([, id = '0']) => members.find((member) => member.id === id) ?? {name: hexId(id)}));
     const problem = {tone: 'critical', alarm};
+    if (raised.some(([, id = '0', kind]) => kind === alarm && kind === 'CORRUPT' && id === '0')) {
+      return {
+        ...problem,
+        title: 'The members have different data, and no majority agrees: the cluster serves no keys',
+        remedy: 'Start the members that are down. If all are running, decide whose data to keep, stop all members, and start that one '
+          + 'with --force-new-cluster. Do not just clear the alarm, or the members serve different data.',
+      };
+    }
     return alarm === 'NOSPACE' ? {
       ...problem,
       title: `The storage quota is full on ${where}: the cluster accepts only reads and deletions`,

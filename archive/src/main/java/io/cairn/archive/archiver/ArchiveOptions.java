@@ -11,16 +11,9 @@ import io.cairn.spi.archive.ObjectStore;
  * @param objectBytes the size of an object. Each of the two uploading lanes holds one object in
  *     memory
  * @param journalBytes the memory limit of the change journal
- * @param newTimeline whether the cluster's history may differ from the archived one, for example
- *     after a new cluster was forced
  */
 public record ArchiveOptions(
-    ObjectStore store,
-    ArchiveKeys keys,
-    Policy policy,
-    int objectBytes,
-    long journalBytes,
-    boolean newTimeline) {
+    ObjectStore store, ArchiveKeys keys, Policy policy, int objectBytes, long journalBytes) {
   /**
    * The operator's choices.
    *
@@ -37,13 +30,12 @@ public record ArchiveOptions(
 
   /** Returns options that limit the archiver's buffers to a sixteenth of {@code heapBytes}. */
   public static ArchiveOptions forHeap(
-      long heapBytes, ObjectStore store, ArchiveKeys keys, Policy policy, boolean newTimeline) {
+      long heapBytes, ObjectStore store, ArchiveKeys keys, Policy policy) {
     return new ArchiveOptions(
         store,
         keys,
         policy,
         (int) Math.min(heapBytes / 64, 16 << 20),
-        Math.min(heapBytes / 32, 64 << 20),
-        newTimeline);
+        Math.min(heapBytes / 32, 64 << 20));
   }
 }

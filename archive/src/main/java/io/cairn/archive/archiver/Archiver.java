@@ -40,7 +40,6 @@ public final class Archiver {
 
   // This state is accessed only on the archive lane.
   private @Nullable Term term;
-  private boolean needsNewTimeline;
   private boolean stopped;
 
   /** A timeline that is expected to be empty, because it is new or its loss has been reported. */
@@ -62,7 +61,6 @@ public final class Archiver {
     this.keyGuard = new KeyGuard(options, context.log());
     this.freshness = new FreshnessCheck(sources);
     this.retentionClock = new RetentionClock(context.time(), options.policy().retentionMillis());
-    this.needsNewTimeline = options.newTimeline();
     sources.journal().enable(options.journalBytes());
     context.memberStatus().listen(_ -> lane.execute(this::followLeadership));
   }
@@ -130,7 +128,13 @@ public final class Archiver {
     }
 
     private CompletionStage<Void> flushCommitted() {
-      return sources.context().barrier().pass().thenCompose(_ -> sources.flushed().flush());
+      // A timeline has no gap in its revisions, so it begins after a raise.
+      return sources
+          .context()
+          .barrier()
+          .pass()
+          .thenCompose(_ -> sources.raise().complete())
+          .thenCompose(_ -> sources.flushed().flush());
     }
 
     void end() {
@@ -155,7 +159,7 @@ public final class Archiver {
             List.of(Tables.ARCHIVE_TIMELINE),
             (_, value) -> id[0] = value.asByteBuffer().getLong());
       }
-      if (id[0] == 0 || !keyGuard.mayContinue(id[0]) || needsNewTimeline) {
+      if (id[0] == 0 || !keyGuard.mayContinue(id[0])) {
         drawTimeline();
       } else {
         findHead(id[0]);
@@ -167,10 +171,7 @@ public final class Archiver {
       emptyId = keyGuard.drawId(rng);
       worker.when(
           sources.context().proposer().propose(new Command.ArchiveTimeline(emptyId)),
-          () -> {
-            needsNewTimeline = false;
-            begin();
-          },
+          this::begin,
           this::begin);
     }
 

@@ -491,7 +491,7 @@ final class ArchiverTest {
       member.settle();
       Map<String, Bytes> before = new TreeMap<>(member.store.objects());
 
-      copy.newTimeline = forced;
+      copy.isForced = forced;
       copy.start().put("diverged", "yes");
       copy.settle();
 

@@ -13,6 +13,7 @@ import io.cairn.archive.replay.Catalog;
 import io.cairn.environment.SplitMixRng;
 import io.cairn.kernel.Kernel;
 import io.cairn.kernel.cluster.MemberChange;
+import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.command.CommandCodec;
 import io.cairn.kernel.options.KernelOptions;
@@ -34,6 +35,7 @@ import io.cairn.spi.environment.Probe;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.storage.Cursor;
+import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.Bytes;
@@ -92,7 +94,7 @@ final class ArchivingMember implements AutoCloseable {
   ArchiveKeys keys = ArchiveKeys.NONE;
   long retentionMillis;
   long journalBytes = 1 << 20;
-  boolean newTimeline;
+  boolean isForced;
   long intervalMillis = 500;
   long mergeMillis = ArchiveOptions.Policy.MERGE_MILLIS;
   int objectBytes = OBJECT_BYTES;
@@ -127,6 +129,11 @@ final class ArchivingMember implements AutoCloseable {
   /** Starts the member, and waits until it has archived its state. */
   ArchivingMember start() {
     life = time.newLife();
+    if (isForced) {
+      List<Mutation> demand = new ArrayList<>();
+      new MemberRegistry().demandRaise(demand);
+      engine.commit(demand);
+    }
     Kernel opened = open(engine, consensus);
     kernel = opened;
     archiver =
@@ -138,8 +145,7 @@ final class ArchivingMember implements AutoCloseable {
                 new ArchiveOptions.Policy(
                     retentionMillis, intervalMillis, mergeMillis, acceptsKeyLoss),
                 objectBytes,
-                journalBytes,
-                newTimeline));
+                journalBytes));
     var _ = opened.start();
     // A lease without keys expires without a new revision.
     opened

@@ -32,14 +32,7 @@ final class ArchiveRestoreCommand implements Command {
                     + " the same revision for every member, each with its own name. Run it as the"
                     + " user that runs the server.");
     return RestoredMemberOptions.addTo(
-            ArchiveAccess.addSelectors(OpenArchive.Selectors.TO, restore))
-        .addOption(
-            SharedOptions.text(
-                ArchiveRestore.BUMP,
-                "N",
-                "Raise the revision by N and compact the history, so that watchers and caches start"
-                    + " again; default one billion, or more if the archive has those revisions."
-                    + " 0 keeps revision and history."));
+        ArchiveAccess.addSelectors(OpenArchive.Selectors.TO, restore));
   }
 
   @Override

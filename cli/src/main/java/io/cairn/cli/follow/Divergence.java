@@ -31,7 +31,7 @@ final class Divergence extends ToolException {
 
   static Divergence ahead(long target, long source) {
     return new Divergence(
-        "the target is at revision %d, ahead of the source at %d. Unless --from and --to are swapped, it was restored with --bump-revision, %s"
+        "the target is at revision %d, ahead of the source at %d. Unless --from and --to are swapped, it was restored without --bump-revision 0, %s"
             .formatted(target, source, CAUSES));
   }
 

@@ -169,7 +169,7 @@ record Plan(List<Successor> members) {
           own.resolve("restore"),
           """
           # Usage: sh restore BACKUP --data-dir DIRECTORY
-          exec cairnutl snapshot restore "$@" --name '%s' --initial-cluster '%s' --initial-advertise-peer-urls '%s'
+          exec cairnutl snapshot restore "$@" --bump-revision 0 --name '%s' --initial-cluster '%s' --initial-advertise-peer-urls '%s'
           """
               .formatted(member.name(), cluster, member.peer()));
     }

@@ -6,6 +6,7 @@ import static io.cairn.cli.command.SharedOptions.text;
 import io.cairn.cli.command.SharedOptions;
 import io.cairn.operations.ClusterFounding;
 import io.cairn.operations.restore.RestoredMember;
+import io.cairn.operations.restore.SnapshotRestore;
 import java.nio.file.Path;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
@@ -33,6 +34,12 @@ public final class RestoredMemberOptions {
         .addOption(
             text(SharedOptions.DATA_DIR, "DIR", "The directory to create; default <name>.etcd."))
         .addOption(text(WAL_DIR, "DIR", "The directory of the write-ahead log."))
+        .addOption(
+            text(
+                SnapshotRestore.BUMP,
+                "N",
+                "0 keeps revision and history, as a move needs. Otherwise the new cluster compacts"
+                    + " the history, and takes a revision from the clock, or one above N."))
         .addOption(text(NAME, "NAME", "The member's name; default '" + NAME_DEFAULT + "'."))
         .addOption(
             text(

@@ -2,7 +2,6 @@
 package io.cairn.cli.snapshot;
 
 import static io.cairn.cli.command.SharedOptions.flag;
-import static io.cairn.cli.command.SharedOptions.text;
 
 import io.cairn.cli.command.Command;
 import io.cairn.cli.command.ConsoleLog;
@@ -51,14 +50,9 @@ public final class SnapshotRestoreCommand implements Command {
                 SnapshotRestore.SKIP_HASH_CHECK,
                 "Accept a file without SHA-256, such as a copied database."))
         .addOption(
-            text(
-                SnapshotRestore.BUMP,
-                "N",
-                "Raise the revision by N, beyond those that clients have seen."))
-        .addOption(
             flag(
                 SnapshotRestore.MARK_COMPACTED,
-                "With --bump-revision: mark earlier revisions as compacted."))
+                "Has no effect; a raise of the revision always compacts."))
         .addOption(SharedOptions.pluginsDir())
         .addOption(OptionSpec.builder(MAP_SIZE).type(String.class).hidden(true).build());
   }

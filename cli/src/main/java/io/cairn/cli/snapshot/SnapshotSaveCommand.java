@@ -3,10 +3,15 @@ package io.cairn.cli.snapshot;
 
 import io.cairn.cli.command.Command;
 import io.cairn.cli.command.EtcdctlOptions;
+import io.cairn.cli.command.GlobalOptions;
 import io.cairn.cli.command.Responses;
+import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
+import io.cairn.cli.member.StoppedBackup;
 import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
 import io.cairn.environment.FileFailure;
+import io.cairn.operations.BackendSource;
 import io.cairn.operations.ToolException;
 import io.cairn.spi.store.BackupStream;
 import io.cairn.spi.store.Bytes;
@@ -17,39 +22,87 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
 /** {@code cairnutl snapshot save}: takes a backup where there is no etcdctl, as in the image. */
 public final class SnapshotSaveCommand implements Command {
-  private SnapshotSaveCommand() {}
+  private final BackendSource backends;
 
-  public static CommandSpec specification() {
+  private SnapshotSaveCommand(BackendSource backends) {
+    this.backends = backends;
+  }
+
+  public static CommandSpec specification(BackendSource backends) {
     return EtcdctlOptions.addTo(
-            new SnapshotSaveCommand()
+            new SnapshotSaveCommand(backends)
                 .describedAs(
                     "Saves a backup of a running member of Cairn or etcd, and verifies its"
                         + " checksum. The file '-' is the standard output."))
+        .addOption(
+            SharedOptions.text(
+                SharedOptions.DATA_DIR,
+                "DIR",
+                "Read a stopped member instead, which may lack acknowledged writes."))
+        .addOption(SharedOptions.pluginsDir())
         .addPositional(NewBackup.argument());
   }
 
   @Override
   public void run(ParseResult arguments, Terminal terminal) throws ToolException {
+    String name = arguments.matchedPositionalValue(0, "");
+    Optional<Path> dataDir = SharedOptions.path(arguments, SharedOptions.DATA_DIR);
+    if (dataDir.isPresent()) {
+      var stopped =
+          new StoppedBackup(
+              dataDir.get(),
+              GlobalOptions.timeout(arguments, terminal),
+              backends,
+              SharedOptions.path(arguments, SharedOptions.PLUGINS_DIR));
+      save(
+          name,
+          terminal,
+          out ->
+              terminal
+                  .err()
+                  .printf(
+                      "The backup ends at revision %d. Other members may have later writes. So may"
+                          + " this member's log, unless it was stopped with SIGTERM.%n",
+                      stopped.writeTo(out)));
+      return;
+    }
     EtcdctlOptions options = new EtcdctlOptions(arguments);
     if (options.urls().size() != 1) {
       throw new ToolException("a backup comes from one member; name only one in --endpoints");
     }
-    String name = arguments.matchedPositionalValue(0, "");
-    try (CairnClient client = options.connect(options.urls().getFirst())) {
+    try (CairnClient client = connect(options)) {
+      save(name, terminal, out -> download(client, out));
+    }
+  }
+
+  private static CairnClient connect(EtcdctlOptions options) throws ToolException {
+    try {
+      return options.connect(options.urls().getFirst());
+    } catch (ToolException e) {
+      throw e.getCause() instanceof CairnException cause && cause.isRetryable()
+          ? new ToolException(
+              e.getMessage() + ". If the majority is lost, stop the member and use --data-dir", e)
+          : e;
+    }
+  }
+
+  private static void save(String name, Terminal terminal, NewBackup.Content<ToolException> content)
+      throws ToolException {
+    try {
       if (name.equals("-")) {
-        download(client, terminal.out());
+        content.writeTo(terminal.out());
         if (terminal.out().checkError()) {
           throw new ToolException("cannot write the backup to the standard output");
         }
       } else {
         // Scripts for etcdctl save to the same name each time.
-        NewBackup.replacing(Path.of(name))
-            .write(out -> download(client, out), StandardCopyOption.ATOMIC_MOVE);
+        NewBackup.replacing(Path.of(name)).write(content, StandardCopyOption.ATOMIC_MOVE);
         terminal.out().println("Snapshot saved at " + name);
       }
     } catch (IOException e) {

@@ -27,7 +27,9 @@ public record DirectoryEvidence(long lastIndex, List<Long> runs) {
   /** The empty history, which is used if a member sends none. */
   static final DirectoryEvidence NONE = new DirectoryEvidence(-1, List.of());
 
-  private static final int VERSION = 1;
+  /** A member that sends version 2 or later can read a leader's terms. */
+  private static final int VERSION = 2;
+
   private static final int FIXED_BYTES = 10;
 
   public Bytes encode() {
@@ -40,7 +42,7 @@ public record DirectoryEvidence(long lastIndex, List<Long> runs) {
   /** Decodes a directory's history; malformed bytes are treated as no history. */
   public static DirectoryEvidence decode(Bytes bytes) {
     ByteBuffer in = bytes.asByteBuffer();
-    if (in.remaining() < FIXED_BYTES || in.get() < VERSION) {
+    if (in.remaining() < FIXED_BYTES || in.get() < 1) {
       return NONE;
     }
     long lastIndex = in.getLong();
@@ -53,6 +55,11 @@ public record DirectoryEvidence(long lastIndex, List<Long> runs) {
       runs.add(in.getLong());
     }
     return new DirectoryEvidence(lastIndex, List.copyOf(runs));
+  }
+
+  /** Whether the sender of these bytes can read a leader's terms. */
+  static boolean readsTerms(Bytes bytes) {
+    return !bytes.isEmpty() && bytes.byteAt(0) >= VERSION;
   }
 
   /** The random number that identifies the current run of the process; 0 if unknown. */

@@ -6,6 +6,7 @@ import static io.cairn.spi.environment.EventLog.field;
 import io.cairn.consensusraft.core.Configuration;
 import io.cairn.consensusraft.core.CoreObserver;
 import io.cairn.consensusraft.core.Entry;
+import io.cairn.consensusraft.core.TermHistory;
 import io.cairn.consensusraft.wal.RecoveredLog;
 import io.cairn.consensusraft.wire.Binding;
 import io.cairn.consensusraft.wire.FrameCodec.Sender;
@@ -19,7 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,6 +107,12 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   /** The commit index of this member's own log. */
   private long committed;
 
+  /** The terms of this member's own log. They outlast the entries. */
+  private TermHistory terms;
+
+  /** The members in {@link #seen} that can read a leader's terms. */
+  private final Set<Long> termReaders = new TreeSet<>();
+
   private boolean changed;
 
   // The lock that is held while the file is written. It must be acquired before this object's lock.
@@ -121,6 +130,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
     this.seen = new TreeMap<>(content.seen());
     this.runs = new TreeMap<>(content.runs());
     this.committed = content.committed();
+    this.terms = content.terms();
     this.events = events;
     this.observer = observer;
   }
@@ -174,6 +184,25 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
     return committed;
   }
 
+  public synchronized TermHistory terms() {
+    return terms;
+  }
+
+  public synchronized void terms(TermHistory next) {
+    terms = next;
+    changed = true;
+  }
+
+  synchronized boolean readsTerms(long member) {
+    return termReaders.contains(member);
+  }
+
+  /** The data directory of a member, or 0 if it is unknown. */
+  public long incarnationOf(long member) {
+    long bound = boundTo(member);
+    return bound != 0 ? bound : find(member).map(Seen::incarnation).orElse(0L);
+  }
+
   /**
    * Sets the applied configuration, which lists the members and binds each member to an
    * incarnation.
@@ -223,6 +252,12 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
     String refusal = refusalOf(member, incarnation, boot, presented);
     if (refusal == null) {
       met(member, incarnation, boot, presented.run());
+      synchronized (this) {
+        termReaders.remove(member);
+        if (DirectoryEvidence.readsTerms(evidence)) {
+          termReaders.add(member);
+        }
+      }
     }
     return refusal;
   }
@@ -322,6 +357,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
       seen.remove(forgotten);
       runsWithLoss.remove(forgotten);
       heard.remove(forgotten);
+      termReaders.remove(forgotten);
     }
   }
 
@@ -409,7 +445,8 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
       }
       changed = false;
       content =
-          new PeerIncarnationsFile.Content(new TreeMap<>(seen), new TreeMap<>(runs), committed);
+          new PeerIncarnationsFile.Content(
+              new TreeMap<>(seen), new TreeMap<>(runs), committed, terms);
     }
     file.write(content);
     CoreObserver looksOn = observer;

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensusraft.identity;
 
+import io.cairn.consensusraft.core.TermHistory;
 import io.cairn.consensusraft.identity.PeerIncarnations.Seen;
 import io.cairn.consensusraft.wal.WalDamagedException;
+import io.cairn.consensusraft.wire.TermFormat;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.DiskFile;
+import io.cairn.spi.store.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -20,9 +23,10 @@ import java.util.zip.CRC32C;
  * the boot counter at the time of that acknowledgement (8 bytes each, big endian). The members' run
  * numbers follow, in the same order. A run number is a random number that identifies one run of a
  * member's process. The next part describes this member: its commit index at its last start, a
- * count of its runs, and the boot counter and run number of each run. The file ends with a CRC-32C.
- * Earlier releases neither write nor read the fields between the member records and the checksum.
- * The file is replaced atomically, so a crash leaves either the old or the new content.
+ * count of its runs, and the boot counter and run number of each run. The {@linkplain TermFormat
+ * terms of its log} follow. The file ends with a CRC-32C. Earlier releases neither write nor read
+ * the fields between the member records and the checksum. The file is replaced atomically, so a
+ * crash leaves either the old or the new content.
  */
 public final class PeerIncarnationsFile {
   private static final String NAME = "PEERS";
@@ -39,7 +43,8 @@ public final class PeerIncarnationsFile {
    * @param runs the random ID of each run of this member's process, keyed by boot counter
    * @param committed this member's commit index at its last start
    */
-  record Content(Map<Long, Seen> seen, SortedMap<Long, Long> runs, long committed) {}
+  record Content(
+      Map<Long, Seen> seen, SortedMap<Long, Long> runs, long committed, TermHistory terms) {}
 
   private final Disk disk;
   private final String directory;
@@ -70,7 +75,7 @@ public final class PeerIncarnationsFile {
     TreeMap<Long, Seen> seen = new TreeMap<>();
     TreeMap<Long, Long> runs = new TreeMap<>();
     if (!disk.exists(path())) {
-      return new Content(seen, runs, 0);
+      return new Content(seen, runs, 0, TermHistory.EMPTY);
     }
     ByteBuffer in;
     try (DiskFile file = disk.open(path())) {
@@ -100,14 +105,16 @@ public final class PeerIncarnationsFile {
         runs.put(in.getLong(), in.getLong());
       }
     }
-    return new Content(seen, runs, committed);
+    return new Content(seen, runs, committed, TermFormat.decode(in.limit(in.limit() - TAIL_BYTES)));
   }
 
   public void write(Content content) throws IOException {
     Map<Long, Seen> records = content.seen();
     int runBytes = Integer.BYTES + (1 + records.size() + 2 * content.runs().size()) * Long.BYTES;
+    Bytes terms = TermFormat.encode(content.terms());
     ByteBuffer out =
-        ByteBuffer.allocate(HEAD_BYTES + records.size() * RECORD_BYTES + runBytes + TAIL_BYTES);
+        ByteBuffer.allocate(
+            HEAD_BYTES + records.size() * RECORD_BYTES + runBytes + terms.length() + TAIL_BYTES);
     out.putInt(VERSION).putInt(records.size());
     records.forEach((id, seen) ->
         out.putLong(id)
@@ -118,7 +125,7 @@ public final class PeerIncarnationsFile {
     records.values().forEach(seen -> out.putLong(seen.run()));
     out.putLong(content.committed()).putInt(content.runs().size());
     content.runs().forEach((boot, run) -> out.putLong(boot).putLong(run));
-    out.putLong(0).flip();
+    out.put(terms.asByteBuffer()).putLong(0).flip();
     out.putLong(out.limit() - TAIL_BYTES, checksum(out));
     String fresh = directory + "/" + UNFINISHED;
     disk.remove(fresh);

@@ -10,6 +10,7 @@ import io.cairn.consensusraft.core.EntryKind;
 import io.cairn.consensusraft.core.HardState;
 import io.cairn.consensusraft.core.Recovered;
 import io.cairn.consensusraft.core.SnapshotPoint;
+import io.cairn.consensusraft.core.TermHistory;
 import io.cairn.consensusraft.wal.RecoveredLog;
 import io.cairn.consensusraft.wal.Wal;
 import io.cairn.consensusraft.wal.WalDamagedException;
@@ -32,7 +33,7 @@ import java.util.List;
 /** Opens the log at start, and checks that the log is consistent with the state machine. */
 public final class LogOpening {
   /** The open log, and the state that the core starts from. */
-  public record Opened(Wal wal, Recovered recovered) {}
+  public record Opened(Wal wal, Recovered recovered, TermHistory terms) {}
 
   private LogOpening() {}
 
@@ -43,6 +44,7 @@ public final class LogOpening {
    *     index
    * @param contentBytesMax the maximum total size of the unapplied entries that are loaded into
    *     memory
+   * @param forced the changes of a forced start; otherwise empty
    */
   public static Opened open(
       ConsensusOptions options,
@@ -52,14 +54,15 @@ public final class LogOpening {
       EventLog events,
       AppliedPoint applied,
       long committed,
-      long contentBytesMax) {
+      long contentBytesMax,
+      List<ConfigurationChange> forced) {
     WalIdentity identity =
         new WalIdentity(options.clusterId(), options.memberId(), options.incarnation());
     try {
       Wal wal =
           Wal.open(
               disk, walOptions, identity, background, events, applied.index(), contentBytesMax);
-      Opened opened = match(wal, options, events, applied, committed);
+      Opened opened = match(wal, options, events, applied, committed, forced);
       wal.releaseRecovered();
       return opened;
     } catch (IOException e) {
@@ -118,31 +121,45 @@ public final class LogOpening {
   }
 
   private static Opened match(
-      Wal wal, ConsensusOptions options, EventLog events, AppliedPoint applied, long committed)
+      Wal wal,
+      ConsensusOptions options,
+      EventLog events,
+      AppliedPoint applied,
+      long committed,
+      List<ConfigurationChange> forced)
       throws IOException {
     try {
       RecoveredLog log = wal.recovered();
       report(log, events);
       requireCommitted(log, committed);
-      if (log.lastIndex() == 0 && applied.index() == 0 && !options.bootstrap().isEmpty()) {
-        return new Opened(wal, found(wal, options));
-      }
       check(wal, log, applied);
-      ForceNewCluster.Result from =
-          options.forceNewCluster() && log.lastIndex() > 0
-              ? ForceNewCluster.removeOthers(wal, log, options, applied, events)
-              : new ForceNewCluster.Result(log.hardState(), log.entries());
+      // Every founder writes the same first entries, in term 1. Like those of a forced start, they
+      // count as committed without being replicated.
+      List<ConfigurationChange> decreed = log.lastIndex() == 0 ? options.bootstrap() : forced;
+      List<Entry> entries = new ArrayList<>(log.entries());
+      HardState state = log.hardState();
+      TermHistory terms = log.terms();
+      if (!decreed.isEmpty()) {
+        long term = log.lastIndex() == 0 ? 1 : state.term() + 1;
+        List<Entry> added = entriesOf(decreed, log.lastIndex(), term);
+        state = new HardState(term, 0, added.getLast().index());
+        wal.append(new Persist(0, state, null, 0, added));
+        wal.sync();
+        entries.addAll(added);
+        terms = terms.with(added.getFirst());
+      }
       return new Opened(
           wal,
           new Recovered(
               options.memberId(),
               options.incarnation(),
-              from.hardState(),
+              state,
               ChangeFormat.toCore(applied.configuration(), bound(log, applied)),
               applied.index(),
               applied.term(),
               log.cutIndex(),
-              from.entries()));
+              entries),
+          terms);
     } catch (IOException | ConsensusException e) {
       wal.close();
       throw e;
@@ -177,21 +194,13 @@ public final class LogOpening {
     return known;
   }
 
-  /**
-   * Writes the first entries of a cluster, one per member, in term 1. Every initial member writes
-   * the same entries, so they count as committed without being replicated.
-   */
-  private static Recovered found(Wal wal, ConsensusOptions options) throws IOException {
+  private static List<Entry> entriesOf(List<ConfigurationChange> changes, long after, long term) {
     List<Entry> entries = new ArrayList<>();
-    for (ConfigurationChange change : options.bootstrap()) {
-      entries.add(
-          Entry.of(entries.size() + 1L, 1, EntryKind.CONFIGURATION, ChangeFormat.encode(change)));
+    for (ConfigurationChange change : changes) {
+      long index = after + entries.size() + 1;
+      entries.add(Entry.of(index, term, EntryKind.CONFIGURATION, ChangeFormat.encode(change)));
     }
-    HardState state = new HardState(1, 0, entries.size());
-    wal.append(new Persist(0, state, null, 0, entries));
-    wal.sync();
-    return new Recovered(
-        options.memberId(), options.incarnation(), state, Configuration.EMPTY, 0, 0, 0, entries);
+    return entries;
   }
 
   private static void check(Wal wal, RecoveredLog log, AppliedPoint applied) throws IOException {

@@ -3,6 +3,7 @@ package io.cairn.consensusraft.runtime;
 
 import io.cairn.consensusraft.core.CoreObserver;
 import io.cairn.consensusraft.core.Effects.Outgoing;
+import io.cairn.consensusraft.identity.ForkGuard;
 import io.cairn.consensusraft.inbox.Peers;
 import io.cairn.consensusraft.wire.PeerMessage;
 import io.cairn.spi.environment.OnLane;
@@ -15,12 +16,14 @@ import org.jspecify.annotations.Nullable;
 @OnLane("raft")
 final class DurableOutbox {
   private final Peers peers;
+  private final ForkGuard forkGuard;
   private final @Nullable CoreObserver observer;
   private final Deque<Outgoing> waiting = new ArrayDeque<>();
   private long durableToken;
 
-  DurableOutbox(Peers peers, @Nullable CoreObserver observer) {
+  DurableOutbox(Peers peers, ForkGuard forkGuard, @Nullable CoreObserver observer) {
     this.peers = peers;
+    this.forkGuard = forkGuard;
     this.observer = observer;
   }
 
@@ -50,6 +53,11 @@ final class DurableOutbox {
     if (observer != null) {
       observer.leaves(outgoing);
     }
-    peers.send(outgoing.message().header().to(), new PeerMessage.Raft(outgoing.message()));
+    long to = outgoing.message().header().to();
+    PeerMessage preamble = forkGuard.preambleOf(outgoing.message());
+    if (preamble != null) {
+      peers.send(to, preamble);
+    }
+    peers.send(to, new PeerMessage.Raft(outgoing.message()));
   }
 }

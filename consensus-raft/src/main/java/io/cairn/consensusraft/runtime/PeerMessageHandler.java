@@ -2,6 +2,7 @@
 package io.cairn.consensusraft.runtime;
 
 import io.cairn.consensusraft.core.Input;
+import io.cairn.consensusraft.identity.ForkGuard;
 import io.cairn.consensusraft.identity.IncarnationGuard;
 import io.cairn.consensusraft.identity.PeerInquiry;
 import io.cairn.consensusraft.inbox.PeerMessageReceiver;
@@ -23,6 +24,7 @@ import java.util.List;
 final class PeerMessageHandler {
   private final PeerMessageReceiver peerMessageReceiver;
   private final IncarnationGuard incarnationGuard;
+  private final ForkGuard forkGuard;
   private final SnapshotTransfers snapshots;
   private final PendingInstall pendingInstall;
   private final ProposalTracker ownProposals;
@@ -33,6 +35,7 @@ final class PeerMessageHandler {
   PeerMessageHandler(
       PeerMessageReceiver peerMessageReceiver,
       IncarnationGuard incarnationGuard,
+      ForkGuard forkGuard,
       SnapshotTransfers snapshots,
       PendingInstall pendingInstall,
       ProposalTracker ownProposals,
@@ -40,6 +43,7 @@ final class PeerMessageHandler {
       PeerInquiry inquiry) {
     this.peerMessageReceiver = peerMessageReceiver;
     this.incarnationGuard = incarnationGuard;
+    this.forkGuard = forkGuard;
     this.snapshots = snapshots;
     this.pendingInstall = pendingInstall;
     this.ownProposals = ownProposals;
@@ -96,6 +100,7 @@ final class PeerMessageHandler {
       }
       case PeerMessage.Forward forward ->
           forwardedProposals.take(received.frame().sender().id(), forward, inputs);
+      case PeerMessage.Terms terms -> forkGuard.check(received.frame().sender().id(), terms);
       case PeerMessage.Refused refused -> ownProposals.refused(refused);
     }
   }

@@ -3,9 +3,12 @@ package io.cairn.consensusraft.runtime;
 
 import io.cairn.consensusraft.core.Configuration;
 import io.cairn.consensusraft.core.CoreObserver;
+import io.cairn.consensusraft.core.Entry;
+import io.cairn.consensusraft.core.EntryKind;
 import io.cairn.consensusraft.core.Input;
 import io.cairn.consensusraft.core.RaftCore;
 import io.cairn.consensusraft.core.Settings;
+import io.cairn.consensusraft.identity.ForkGuard;
 import io.cairn.consensusraft.identity.IncarnationGuard;
 import io.cairn.consensusraft.identity.PeerIncarnations;
 import io.cairn.consensusraft.identity.PeerIncarnationsFile;
@@ -24,6 +27,7 @@ import io.cairn.consensusraft.log.RaftMetrics;
 import io.cairn.consensusraft.log.TransferReports;
 import io.cairn.consensusraft.snapshot.SnapshotTransfers;
 import io.cairn.consensusraft.snapshot.TransferMetrics;
+import io.cairn.consensusraft.wire.ChangeFormat;
 import io.cairn.consensusraft.wire.FrameCodec;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.ConfigurationChange;
@@ -32,6 +36,7 @@ import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.consensus.ConsensusOptions;
 import io.cairn.spi.consensus.ConsensusStatus;
 import io.cairn.spi.consensus.DropReason;
+import io.cairn.spi.consensus.ForcibleConsensus;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.consensus.Proposal;
 import io.cairn.spi.consensus.SnapshotSink;
@@ -53,7 +58,11 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -63,7 +72,7 @@ import org.jspecify.annotations.Nullable;
 /** The Raft implementation of {@link Consensus}. */
 @ThreadSafe
 @Singleton
-public final class RaftConsensus implements Consensus, MetricSource {
+public final class RaftConsensus implements ForcibleConsensus, MetricSource {
   /** The log's directory within the data directory. */
   public static final String DIRECTORY = "member/wal";
 
@@ -88,6 +97,10 @@ public final class RaftConsensus implements Consensus, MetricSource {
   // The optional observer, which must be set before start() is called.
   private @Nullable CoreObserver observer;
   private Predicate<ConsensusException> takesOverLoss = _ -> false;
+  private List<ConfigurationChange> forced = List.of();
+
+  // Written once by start(), read by any thread.
+  private volatile @Nullable ForkGuard forkGuard;
 
   // Written once by start(); until then requests wait in the inbox.
   private volatile @Nullable RaftLoop loop;
@@ -201,12 +214,45 @@ public final class RaftConsensus implements Consensus, MetricSource {
   }
 
   @Override
-  public void start(StateMachine machine) {
-    if (loop != null) {
-      throw new IllegalStateException("already started");
-    }
+  public StoredLog readLog(AppliedPoint applied) {
     PeerIncarnations records = openRecords();
-    checkOwnDirectory(records);
+    LogOpening.Opened opened = openLog(applied, records);
+    try {
+      opened.wal().close();
+    } catch (IOException e) {
+      throw LogOpening.failure("cannot close the log", e);
+    }
+    records.know(opened.recovered().configuration());
+    List<ConfigurationChange> committed = new ArrayList<>();
+    List<ConfigurationChange> uncommitted = new ArrayList<>();
+    List<Long> members = new ArrayList<>();
+    opened.recovered().configuration().members().forEach(member -> members.add(member.id()));
+    for (Entry entry : opened.recovered().entries()) {
+      if (entry.kind() == EntryKind.CONFIGURATION) {
+        ConfigurationChange change = ChangeFormat.decode(entry.payload());
+        (entry.index() <= opened.recovered().hardState().commit() ? committed : uncommitted)
+            .add(change);
+        members.add(change.member());
+      }
+    }
+    Map<Long, Long> incarnations = new TreeMap<>();
+    members.forEach(member -> incarnations.put(member, records.incarnationOf(member)));
+    Position end = new Position(opened.terms().lastTerm(), lastIndexOf(opened));
+    return new StoredLog(end, committed, uncommitted, incarnations, isRejected(records));
+  }
+
+  @Override
+  public void force(List<ConfigurationChange> changes) {
+    forced = List.copyOf(changes);
+  }
+
+  @Override
+  public Position logEnd() {
+    ForkGuard guard = forkGuard;
+    return guard == null ? new Position(0, 0) : guard.end();
+  }
+
+  private LogOpening.Opened openLog(AppliedPoint applied, PeerIncarnations records) {
     LogOpening.Opened opened =
         LogOpening.open(
             options,
@@ -214,11 +260,24 @@ public final class RaftConsensus implements Consensus, MetricSource {
             disk,
             scheduler.lane("wal-segments"),
             events,
-            machine.appliedPoint(),
+            applied,
             records.committed(),
-            settings().backlogBytesMax());
+            settings().backlogBytesMax(),
+            forced);
     records.knowBindings(opened.wal().recovered());
-    if (options.forceNewCluster()) {
+    return opened;
+  }
+
+  @Override
+  public void start(StateMachine machine) {
+    if (loop != null) {
+      throw new IllegalStateException("already started");
+    }
+    PeerIncarnations records = openRecords();
+    checkOwnDirectory(records);
+    LogOpening.Opened opened = openLog(machine.appliedPoint(), records);
+    records.terms(opened.terms().continuing(records.terms()));
+    if (!forced.isEmpty()) {
       // A refusal is forgotten only after the log has recorded the new cluster.
       records.own(options.memberId());
     }
@@ -240,6 +299,8 @@ public final class RaftConsensus implements Consensus, MetricSource {
             transferSurroundings());
     snapshots = transfers;
     RaftCore core = RaftCore.start(opened.recovered(), settings(), rng.split("raft"));
+    ForkGuard guard = new ForkGuard(core, records, exit);
+    forkGuard = guard;
     long electionNanos = options.electionMillis() * NANOS_PER_MILLI;
     LogWork logWork = new LogWork(opened.wal(), events, exit, looksOn, time, metrics);
     log = logWork;
@@ -274,6 +335,7 @@ public final class RaftConsensus implements Consensus, MetricSource {
                       peers.mute();
                       var _ = reportLoss(refusal);
                     }),
+                guard,
                 new PeerInquiry(core, settings().electionTicks(), network),
                 new ElectionTickAdvance(
                     core, settings().electionTicks(), options, network, events)),
@@ -454,7 +516,7 @@ public final class RaftConsensus implements Consensus, MetricSource {
   }
 
   private static long lastIndexOf(LogOpening.Opened opened) {
-    return opened.wal().recovered().lastIndex();
+    return opened.recovered().applied() + opened.recovered().entries().size();
   }
 
   private PeerIncarnations openRecords() {
@@ -469,11 +531,13 @@ public final class RaftConsensus implements Consensus, MetricSource {
 
   /** Fails if other members have refused this data directory before. */
   private void checkOwnDirectory(PeerIncarnations records) {
-    long self = options.memberId();
-    if (!options.forceNewCluster()
-        && records.refuses(self, options.incarnation(), options.boot()) != null) {
+    if (forced.isEmpty() && isRejected(records)) {
       throw reportLoss(new IncarnationGuard.Refused("refused at an earlier start"));
     }
+  }
+
+  private boolean isRejected(PeerIncarnations records) {
+    return records.refuses(options.memberId(), options.incarnation(), options.boot()) != null;
   }
 
   /**

@@ -12,6 +12,7 @@ import io.cairn.consensusraft.core.EntryKind;
 import io.cairn.consensusraft.core.Forwarded;
 import io.cairn.consensusraft.core.Input;
 import io.cairn.consensusraft.core.RaftCore;
+import io.cairn.consensusraft.identity.ForkGuard;
 import io.cairn.consensusraft.identity.IncarnationGuard;
 import io.cairn.consensusraft.identity.PeerInquiry;
 import io.cairn.consensusraft.inbox.Inbox;
@@ -77,6 +78,7 @@ final class RaftLoop {
   private final SnapshotTransfers snapshots;
   private final PendingInstall pendingInstall;
   private final IncarnationGuard incarnationGuard;
+  private final ForkGuard forkGuard;
   private final PeerInquiry inquiry;
   private final ElectionTickAdvance electionTickAdvance;
   private final TimeSource time;
@@ -120,7 +122,8 @@ final class RaftLoop {
     this.time = surroundings.time();
     this.events = surroundings.events();
     this.observer = surroundings.observer();
-    this.durableOutbox = new DurableOutbox(peers, observer);
+    this.forkGuard = network.forkGuard();
+    this.durableOutbox = new DurableOutbox(peers, forkGuard, observer);
     this.limits = limits;
     this.earlyApply = new EarlyApply(core, machine);
     this.statusPublisher = new StatusPublisher(core);
@@ -141,6 +144,7 @@ final class RaftLoop {
         new PeerMessageHandler(
             network.peerMessageReceiver(),
             incarnationGuard,
+            forkGuard,
             snapshots,
             pendingInstall,
             ownProposals,
@@ -160,6 +164,7 @@ final class RaftLoop {
       PeerMessageReceiver peerMessageReceiver,
       SnapshotTransfers snapshots,
       IncarnationGuard incarnationGuard,
+      ForkGuard forkGuard,
       PeerInquiry inquiry,
       ElectionTickAdvance electionTickAdvance) {}
 
@@ -398,6 +403,10 @@ final class RaftLoop {
     if (observer != null) {
       observer.stepped(core, effects);
     }
+    Effects.Persist persist = effects.persist();
+    if (persist != null) {
+      forkGuard.logged(persist);
+    }
     long begunAnewAt = pendingInstall.decided(effects);
     if (begunAnewAt != 0) {
       ownProposals.overtakenBy(begunAnewAt);
@@ -418,7 +427,6 @@ final class RaftLoop {
     }
     ownProposals.dispatch();
     peers.flush();
-    Effects.Persist persist = effects.persist();
     if (persist != null) {
       logSealer.persisting();
       syncs.persist(persist);

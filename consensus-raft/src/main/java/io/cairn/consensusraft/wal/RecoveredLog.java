@@ -4,6 +4,7 @@ package io.cairn.consensusraft.wal;
 import io.cairn.consensusraft.core.Configuration;
 import io.cairn.consensusraft.core.Entry;
 import io.cairn.consensusraft.core.HardState;
+import io.cairn.consensusraft.core.TermHistory;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param entries the entries after the requested index; the payloads of the newest entries may have
  *     been left on disk
  * @param bindings all entries of kind BINDING, at any index
+ * @param terms the terms of the entries that the files hold
  * @param tornBytes the length of an unfinished write that was removed
  */
 public record RecoveredLog(
@@ -31,6 +33,7 @@ public record RecoveredLog(
     @Nullable Configuration configuration,
     List<Entry> entries,
     List<Entry> bindings,
+    TermHistory terms,
     long tornBytes) {
   RecoveredLog withoutEntries() {
     return new RecoveredLog(
@@ -42,6 +45,7 @@ public record RecoveredLog(
         configuration,
         List.of(),
         bindings,
+        terms,
         tornBytes);
   }
 }

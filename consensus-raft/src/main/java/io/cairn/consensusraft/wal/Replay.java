@@ -5,6 +5,7 @@ import io.cairn.consensusraft.core.Configuration;
 import io.cairn.consensusraft.core.Entry;
 import io.cairn.consensusraft.core.EntryKind;
 import io.cairn.consensusraft.core.HardState;
+import io.cairn.consensusraft.core.TermHistory;
 import io.cairn.spi.store.Bytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ final class Replay {
 
   private HardState hardState = HardState.INITIAL;
   private long commit;
+  private TermHistory terms = TermHistory.EMPTY;
   private long cutIndex;
   private long cutTerm;
   private long lastIndex;
@@ -88,6 +90,7 @@ final class Replay {
         lastIndex = index;
         configuration = WalFormat.decodeConfiguration(payload);
         runs.clear();
+        terms = TermHistory.after(index, term);
         entries.clear();
         contentBytes = 0;
         // Discard the binding entries collected so far. The snapshot's configuration already
@@ -112,6 +115,14 @@ final class Replay {
       contentBytes -= replaced.isStored() ? 0 : replaced.weight();
     }
     bindings.removeIf(binding -> binding.index() >= index);
+    if (index <= lastIndex) {
+      terms = terms.before(index);
+    }
+    if (terms.notes(term, EntryKind.ofCode(kind))) {
+      terms =
+          terms.with(
+              Entry.of(index, term, EntryKind.ofCode(kind), Bytes.copyOf(payload.duplicate())));
+    }
     runs.add(batch, index);
     lastIndex = index;
     boolean binding = kind == EntryKind.BINDING.code();
@@ -157,6 +168,7 @@ final class Replay {
         configuration,
         entries,
         bindings,
+        terms.terms().isEmpty() ? TermHistory.after(cutIndex, cutTerm) : terms,
         tornBytes);
   }
 }

@@ -38,6 +38,7 @@ public final class FrameCodec {
   private static final int COMMIT_NOTICE = 12;
   private static final int FORWARD = 32;
   private static final int REFUSED = 33;
+  private static final int TERMS = 34;
 
   private static final int ORIGIN_UNKNOWN = 0;
   private static final int NOT_FORWARDED = 1;
@@ -89,6 +90,11 @@ public final class FrameCodec {
       switch (message) {
         case PeerMessage.Raft raft -> write(out, raft.message());
         case PeerMessage.Forward forward -> write(out, forward);
+        case PeerMessage.Terms terms -> {
+          out.writeByte(TERMS);
+          out.writeVarint(terms.term());
+          out.writeBytes(TermFormat.encode(terms.history()));
+        }
         case PeerMessage.Refused refused -> {
           out.writeByte(REFUSED);
           out.writeVarint(refused.boot());
@@ -257,6 +263,10 @@ public final class FrameCodec {
   private static PeerMessage read(WireReader in, long from, long to, long incarnation)
       throws MalformedException {
     int code = in.readByte();
+    if (code == TERMS) {
+      return new PeerMessage.Terms(
+          in.readVarint(), TermFormat.decode(in.readBytes().asByteBuffer()));
+    }
     if (code == FORWARD) {
       return readForward(in);
     }

@@ -2,6 +2,7 @@
 package io.cairn.consensusraft.wire;
 
 import io.cairn.consensusraft.core.Message;
+import io.cairn.consensusraft.core.TermHistory;
 import io.cairn.spi.store.Bytes;
 import java.util.List;
 
@@ -30,6 +31,9 @@ public sealed interface PeerMessage {
 
   /** Reports that a forwarded proposal was refused and will never enter the log. */
   record Refused(long boot, long sequence, Refusal reason) implements PeerMessage {}
+
+  /** Describes the log of the leader of {@code term}. */
+  record Terms(long term, TermHistory history) implements PeerMessage {}
 
   /** Why a proposal was refused. The codes are part of the wire format and must never change. */
   enum Refusal {

@@ -44,7 +44,8 @@ final class LogOpeningTest {
         new SilentLog(),
         AppliedPoint.ZERO,
         0,
-        Long.MAX_VALUE);
+        Long.MAX_VALUE,
+        List.of());
   }
 
   /** The log is open as long as the member runs, and the core drops entries that it has applied. */

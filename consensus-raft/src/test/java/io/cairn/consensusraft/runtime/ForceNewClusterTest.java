@@ -3,10 +3,11 @@ package io.cairn.consensusraft.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.ConfigurationChange.Kind;
+import io.cairn.spi.store.Bytes;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** etcd's {@code --force-new-cluster}: the last of three members continues alone. */
 final class ForceNewClusterTest {
@@ -22,7 +23,7 @@ final class ForceNewClusterTest {
     long applied = survivor.machine().point().index();
     cluster.members.values().forEach(RaftCluster.Member::kill);
 
-    survivor.forcesNewCluster = true;
+    survivor.forced = removeAllBut(survivor).toList();
     survivor.start();
     var _ = cluster.world.runUntil(() -> survivor.consensus().status().leadership().self(), 20_000);
 
@@ -40,7 +41,11 @@ final class ForceNewClusterTest {
             () -> learner.consensus().status().configuration().isLearner(4), 20_000);
     cluster.members.values().forEach(RaftCluster.Member::kill);
 
-    learner.forcesNewCluster = true;
+    learner.forced =
+        Stream.concat(
+                Stream.of(new ConfigurationChange(Kind.PROMOTE, 4, Bytes.EMPTY)),
+                removeAllBut(learner))
+            .toList();
     learner.start();
     var _ = cluster.world.runUntil(() -> learner.consensus().status().leadership().self(), 20_000);
 
@@ -48,42 +53,9 @@ final class ForceNewClusterTest {
     assertThat(learner.consensus().status().configuration().learners()).isEmpty();
   }
 
-  @Test
-  void singleMemberWritesNoEntries() {
-    RaftCluster alone = new RaftCluster(12, 1);
-    RaftCluster.Member only = alone.leader();
-    only.kill();
-
-    only.forcesNewCluster = true;
-    only.start();
-    var _ = alone.world.runUntil(() -> only.consensus().status().leadership().self(), 20_000);
-
-    assertThat(only.log.messages())
-        .noneMatch(line -> line.contains("forcing restart member"))
-        .anyMatch(line -> line.contains("remove --force-new-cluster"));
-  }
-
-  /** The state machine refuses to remove the last voter. */
-  @ParameterizedTest
-  @ValueSource(longs = {1, 2})
-  void refusedRemovalInTheLogDoesNotCount(long survivorId) {
-    RaftCluster pair = new RaftCluster(13, 1);
-    pair.join(2);
-    pair.world.passMillis(2000);
-    pair.leader().change(Kind.ADD_LEARNER, 2);
-    pair.world.passMillis(2000);
-    var removal = pair.leader().change(Kind.REMOVE, 1);
-    pair.world.passMillis(2000);
-    assertThat(removal.appliedAt).isPositive();
-    pair.members.values().forEach(RaftCluster.Member::kill);
-
-    RaftCluster.Member survivor = pair.member(survivorId);
-    survivor.forcesNewCluster = true;
-    survivor.start();
-
-    pair.world.passMillis(5000);
-    var status = survivor.consensus().status();
-    assertThat(status.configuration().voters()).as("%s", status).containsExactly(survivorId);
-    assertThat(status.leadership().self()).as("%s", status).isTrue();
+  private Stream<ConfigurationChange> removeAllBut(RaftCluster.Member survivor) {
+    return cluster.members.keySet().stream()
+        .filter(id -> id != survivor.id)
+        .map(id -> new ConfigurationChange(Kind.REMOVE, id, Bytes.EMPTY));
   }
 }

@@ -166,8 +166,8 @@ final class RaftCluster {
 
     @Nullable String lastWords;
 
-    /** Whether the next start removes all other members. */
-    boolean forcesNewCluster;
+    /** The changes with which the next start takes over. */
+    List<ConfigurationChange> forced = List.of();
 
     /** Whether the next start skips most of the first election timeout. */
     boolean advancesElectionTicks;
@@ -208,7 +208,7 @@ final class RaftCluster {
               1000,
               false,
               stateBytesPerSecondMax,
-              forcesNewCluster,
+              false,
               advancesElectionTicks);
       RaftConsensus made =
           new RaftConsensus(
@@ -232,6 +232,7 @@ final class RaftCluster {
       ClusterMachine state = new ClusterMachine(id, storage, checker, made.truncatedIndex());
       machine = state;
       consensus = made;
+      made.force(forced);
       made.start(state);
       network.connectAll();
     }

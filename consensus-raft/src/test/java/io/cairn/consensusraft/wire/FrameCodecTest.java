@@ -11,6 +11,7 @@ import io.cairn.consensusraft.core.Forwarded;
 import io.cairn.consensusraft.core.Message;
 import io.cairn.consensusraft.core.Message.Header;
 import io.cairn.consensusraft.core.SnapshotPoint;
+import io.cairn.consensusraft.core.TermHistory;
 import io.cairn.consensusraft.wire.FrameCodec.Frame;
 import io.cairn.consensusraft.wire.PeerMessage.Refusal;
 import io.cairn.spi.store.Bytes;
@@ -30,7 +31,7 @@ final class FrameCodecTest {
 
   static PeerMessage random(Random dice) {
     Header header = new Header(FROM, TO, number(dice), INCARNATION);
-    return switch (dice.nextInt(14)) {
+    return switch (dice.nextInt(15)) {
       case 0 ->
           new PeerMessage.Raft(
               new Message.VoteRequest(
@@ -60,6 +61,7 @@ final class FrameCodecTest {
         }
         yield new PeerMessage.Forward(number(dice), number(dice), number(dice), items);
       }
+      case 13 -> new PeerMessage.Terms(number(dice), TermHistory.after(number(dice), number(dice)));
       default ->
           new PeerMessage.Refused(
               number(dice), number(dice), List.of(Refusal.values()).get(dice.nextInt(4)));

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.apply;
 
+import io.cairn.kernel.cluster.AlarmRegistry;
+import io.cairn.kernel.cluster.RevisionRaise;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.command.Command.AlarmCommand;
 import io.cairn.kernel.command.Command.Auth;
@@ -26,6 +28,7 @@ import io.cairn.spi.auth.Identity;
 import io.cairn.spi.consensus.CommittedEntry;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.storage.Mutation;
+import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthResult;
 import io.cairn.spi.store.DeleteRequest;
@@ -167,6 +170,17 @@ final class CommandExecution {
       }
       case Command.ArchiveTimeline(long id) -> {
         mutations.add(EngineFlusher.number(Tables.ARCHIVE_TIMELINE, id));
+        yield new HeaderResult(header(keys.revision()));
+      }
+      case Command.RaiseRevision(long clockMicros) -> {
+        if (registries.members().awaitsRaise()) {
+          registries.members().raised(mutations);
+          keys.skipTo(RevisionRaise.after(keys.revision(), clockMicros));
+          // The operator has chosen this history, and it must not continue the archive of another.
+          var _ =
+              registries.alarms().apply(Alarm.Action.DEACTIVATE, AlarmRegistry.DISPUTE, mutations);
+          mutations.add(EngineFlusher.number(Tables.ARCHIVE_TIMELINE, 0));
+        }
         yield new HeaderResult(header(keys.revision()));
       }
       case RaiseLevel(int level) -> {

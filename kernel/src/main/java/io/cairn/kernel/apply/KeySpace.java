@@ -190,6 +190,15 @@ public final class KeySpace {
     return complete;
   }
 
+  /** Continues at a much later revision, and compacts all before it. */
+  void skipTo(long later) {
+    // The recent log has no gaps, so it begins anew.
+    flush.flushAhead(recent.unpublished());
+    flush.whileIdle(() -> recent.restart(later));
+    revision = later;
+    compact(later);
+  }
+
   /** Raises the compact revision. */
   void compact(long revision) {
     if (revision <= compactRevision) {

@@ -5,6 +5,7 @@ import static io.cairn.spi.environment.EventLog.field;
 import static io.cairn.spi.plugin.HealthCheck.Severity.FAILURE;
 import static io.cairn.spi.plugin.HealthCheck.Severity.WARNING;
 
+import io.cairn.kernel.cluster.Takeover;
 import io.cairn.kernel.request.Availability;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.EventLog.Level;
@@ -36,7 +37,9 @@ final class AvailabilityReport implements HealthCheck {
       new Problem(
           FAILURE,
           "This member cannot serve, and does not reach a majority of the members.",
-          "Check that the others run, the network between them, and their processor load.");
+          "Check that the others run, the network between them, and their processor load. "
+              + Takeover.ADVICE
+              + ".");
 
   private final EventLog log;
   private final LazyLane logLane;

@@ -26,19 +26,22 @@ import java.util.List;
  */
 @OnLane("apply")
 public final class AlarmRegistry {
+  /** The members' data differs, and no majority says which is right. No member serves keys. */
+  public static final Alarm DISPUTE = new Alarm(0, Alarm.Kind.CORRUPT);
+
   private static final Comparator<Alarm> ORDER =
       Comparator.comparing(Alarm::kind).thenComparing(Alarm::memberId, Long::compareUnsigned);
 
   /**
-   * An immutable list of the raised alarms. The flags {@code noSpace} and {@code corrupt} are
-   * precomputed, because every write checks them.
+   * An immutable list of the raised alarms. The flags are precomputed, because requests check them.
    */
-  private record Raised(List<Alarm> alarms, boolean noSpace, boolean corrupt) {
+  private record Raised(List<Alarm> alarms, boolean noSpace, boolean corrupt, boolean disputed) {
     static Raised of(List<Alarm> alarms) {
       return new Raised(
           alarms.stream().sorted(ORDER).toList(),
           alarms.stream().anyMatch(alarm -> alarm.kind() == Alarm.Kind.NOSPACE),
-          alarms.stream().anyMatch(alarm -> alarm.kind() == Alarm.Kind.CORRUPT));
+          alarms.stream().anyMatch(alarm -> alarm.kind() == Alarm.Kind.CORRUPT),
+          alarms.contains(DISPUTE));
     }
   }
 
@@ -84,6 +87,12 @@ public final class AlarmRegistry {
   @OnLane("any")
   public boolean isCorrupt() {
     return raised.corrupt;
+  }
+
+  /** Whether {@link #DISPUTE} is raised. */
+  @OnLane("any")
+  public boolean isDisputed() {
+    return raised.disputed;
   }
 
   /**

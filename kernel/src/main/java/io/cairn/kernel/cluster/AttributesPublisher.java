@@ -34,6 +34,7 @@ public final class AttributesPublisher {
   private final Command.MemberAttributes attributes;
   private final Supplier<CompletableFuture<List<String>>> labels;
   private final Proposer proposer;
+  private final Supplier<CompletableFuture<Void>> afterwards;
   private final Scheduler scheduler;
   private final Lane lane;
   private final EventLog log;
@@ -51,6 +52,7 @@ public final class AttributesPublisher {
    * Creates a publisher that runs on {@code lane}.
    *
    * @param labels finds, for each attempt, the labels to append to the version
+   * @param afterwards completes an attempt, when this member has applied all earlier entries
    * @param knowsCluster whether this member knows the cluster's membership; used only in log
    *     messages
    * @param unreached describes the members that cannot be reached; used only in log messages
@@ -59,6 +61,7 @@ public final class AttributesPublisher {
       Command.MemberAttributes attributes,
       Supplier<CompletableFuture<List<String>>> labels,
       Proposer proposer,
+      Supplier<CompletableFuture<Void>> afterwards,
       Scheduler scheduler,
       Lane lane,
       EventLog log,
@@ -67,6 +70,7 @@ public final class AttributesPublisher {
     this.attributes = attributes;
     this.labels = labels;
     this.proposer = proposer;
+    this.afterwards = afterwards;
     this.scheduler = scheduler;
     this.lane = lane;
     this.log = log;
@@ -112,6 +116,7 @@ public final class AttributesPublisher {
         labels
             .get()
             .thenCompose(found -> proposer.propose(labelled(found)))
+            .thenCompose(_ -> afterwards.get())
             .whenComplete((_, failure) ->
                 ended(number, failure == null ? null : StoreFutures.cause(failure)));
   }
@@ -169,7 +174,7 @@ public final class AttributesPublisher {
       return failure.toString();
     }
     return knowsCluster.getAsBoolean()
-        ? "no majority of the voting members accepted it in time; retrying"
+        ? "no majority of the voting members accepted it in time; retrying. " + Takeover.ADVICE
         : "this member has no cluster configuration yet; retrying. That is normal while it receives"
             + " a snapshot. If it is not in the member list, restart it with an empty data"
             + " directory";

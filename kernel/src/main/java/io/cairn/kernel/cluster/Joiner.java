@@ -68,9 +68,9 @@ public final class Joiner {
    *     a cluster
    * @param takesAddedId whether the process may take an unused id. An id is unused if its member
    *     was added but has never started
-   * @param respectsRemoval whether the process stays out of the cluster if {@code formerId} was
-   *     removed without a replacement. Pass false if an earlier run of this process may have
-   *     requested the removal
+   * @param respectsRemoval whether the process stays out of the cluster if an operator has removed
+   *     {@code formerId} without a replacement. Pass false if an earlier run of this process may
+   *     have requested the removal
    */
   public record Candidate(
       List<String> peerUrls,
@@ -295,6 +295,7 @@ public final class Joiner {
   private boolean isRemovedWithoutSuccessor(Collection<ClusterDescription> running) {
     List<Membership> after =
         running.stream()
+            .filter(each -> !each.forcedRemovals().containsKey(candidate.formerId()))
             .map(ClusterDescription::membership)
             .filter(each -> each.isRemoved(candidate.formerId()))
             .toList();

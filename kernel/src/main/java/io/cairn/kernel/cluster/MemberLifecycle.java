@@ -5,10 +5,12 @@ import io.cairn.kernel.command.Command;
 import io.cairn.kernel.command.Feature;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.request.ServiceContext;
+import io.cairn.spi.consensus.ForcibleConsensus;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.store.ApiVersion;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,7 @@ public final class MemberLifecycle {
    * Creates the instance, which immediately starts serving the cluster description. The member
    * registry must already have been recovered.
    *
+   * @param incarnation identifies this member's data directory
    * @param labels what this member announces in addition to its features
    * @param isSound whether this member's engine is free of known damage
    */
@@ -43,6 +46,7 @@ public final class MemberLifecycle {
       ServiceContext context,
       MemberRegistry members,
       PeerNetwork network,
+      long incarnation,
       JoinMode joinMode,
       List<String> labels,
       ClusterFacade cluster,
@@ -52,7 +56,7 @@ public final class MemberLifecycle {
     this.network = network;
     KernelOptions options = context.options();
     this.reach = new PeerAddressUpdater(network, options.memberId());
-    this.removalDetector = new RemovalDetector(context, members, network);
+    this.removalDetector = new RemovalDetector(context, members, network, incarnation);
     this.attributesPublisher =
         new AttributesPublisher(
             new Command.MemberAttributes(
@@ -63,6 +67,7 @@ public final class MemberLifecycle {
                 members.newestLevel()),
             () -> FirstUse.confirm(labels, context, members),
             context.proposer(),
+            new RevisionRaise(context, members)::complete,
             context.scheduler(),
             context.background(),
             context.log(),
@@ -85,15 +90,29 @@ public final class MemberLifecycle {
         });
     members.listen(reach);
     members.listen(removalDetector);
-    network.describe(() ->
-        new ClusterDescription(
-                options.clusterId(), options.memberId(), members.membership(), joinMode)
-            .encode());
+    network.describe(() -> describe(joinMode).encode());
     if (joinMode != JoinMode.MANUAL) {
       network.respondToJoins(new JoinService(context, members, network, cluster, isSound));
     }
     this.promotion =
         joinMode == JoinMode.VOTER ? new SelfPromotion(context, members, network, cluster) : null;
+  }
+
+  private ClusterDescription describe(JoinMode joinMode) {
+    Optional<ClusterDescription.Standing> standing =
+        context.consensus() instanceof ForcibleConsensus engine
+            ? Optional.of(
+                new ClusterDescription.Standing(
+                    engine.logEnd(), engine.status().leadership().leader() != 0, 0))
+            : Optional.empty();
+    KernelOptions options = context.options();
+    return new ClusterDescription(
+        options.clusterId(),
+        options.memberId(),
+        members.membership(),
+        joinMode,
+        standing,
+        members.forcedRemovals());
   }
 
   /** Passes the recovered peer URLs to the network. Call it before consensus starts. */
@@ -111,7 +130,8 @@ public final class MemberLifecycle {
    */
   public CompletableFuture<Void> start() {
     agreement.start();
-    CompletableFuture<Void> published = attributesPublisher.start();
+    CompletableFuture<Void> published =
+        attributesPublisher.start().thenCompose(_ -> removalDetector.confirm());
     // Startup is not complete until the learner has been promoted. A learner refuses writes, and
     // many clients would not retry on another member.
     return promotion == null ? published : published.thenCompose(_ -> promotion.start());
@@ -143,7 +163,7 @@ public final class MemberLifecycle {
   /**
    * Returns a future that completes, on a lane, when this member has been removed and must stop.
    */
-  public CompletableFuture<Void> departed() {
+  public CompletableFuture<Departure> departed() {
     return removalDetector.departed();
   }
 

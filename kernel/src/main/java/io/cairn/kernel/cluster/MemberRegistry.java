@@ -16,7 +16,10 @@ import io.cairn.spi.store.Member;
 import io.cairn.spi.store.Reason;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +33,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>In the registry's table, the key of a member's row is a prefix followed by the member id (8
  * bytes, big endian). A row with prefix {@code m} describes a member. A row with prefix {@code r}
- * marks a removed member and has an empty value. A row with prefix {@code a} records which release
- * the member runs: the feature level (4 bytes), then the version. The keys {@code version}, {@code
- * downgrade} and {@code level} hold the values that the cluster has agreed on.
+ * marks a removed member; its value is empty, or a {@link ForcedRemoval}. A row with prefix {@code
+ * a} records which release the member runs: the feature level (4 bytes), then the version. The keys
+ * {@code version}, {@code downgrade} and {@code level} hold the values that the cluster has agreed
+ * on. The key {@code raise} exists while a {@link RevisionRaise} is due.
  */
 @OnLane("apply")
 public final class MemberRegistry {
@@ -42,6 +46,7 @@ public final class MemberRegistry {
   private static final Bytes DOWNGRADE_TARGET = Bytes.utf8("downgrade");
   private static final byte ANNOUNCED = 'a';
   private static final Bytes LEVEL = Bytes.utf8("level");
+  private static final Bytes RAISE = Bytes.utf8("raise");
   private static final int ID_KEY_LENGTH = 1 + Long.BYTES;
 
   /** A listener for membership changes. It is called on the apply lane and must return quickly. */
@@ -53,8 +58,10 @@ public final class MemberRegistry {
 
   private final int newestLevel;
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
-  // Only the apply lane writes this field. The value is immutable, so any thread may read it.
+  // Only the apply lane writes these fields. The values are immutable, so any thread may read them.
   private volatile Membership membership = Membership.EMPTY;
+  private volatile Map<Long, ForcedRemoval> forcedRemovals = Collections.emptySortedMap();
+  private volatile boolean awaitsRaise;
 
   /** Creates an empty registry that supports all feature levels of this release. */
   public MemberRegistry() {
@@ -84,11 +91,33 @@ public final class MemberRegistry {
     return membership;
   }
 
+  /** The members that takeovers have removed. Each is listed before the membership lists it. */
+  @OnLane("any")
+  Map<Long, ForcedRemoval> forcedRemovals() {
+    return forcedRemovals;
+  }
+
+  /** Whether the store must not be served until its revision has been raised. */
+  @OnLane("any")
+  public boolean awaitsRaise() {
+    return awaitsRaise;
+  }
+
+  /** Records that the history may have been replaced. */
+  public void demandRaise(List<Mutation> batch) {
+    batch.add(new Mutation.Put(Tables.MEMBERS, RAISE, Bytes.EMPTY));
+    awaitsRaise = true;
+  }
+
+  /** Records that the revision has been raised. */
+  public void raised(List<Mutation> batch) {
+    batch.add(new Mutation.Delete(Tables.MEMBERS, RAISE));
+    awaitsRaise = false;
+  }
+
   /** Loads the registry from {@code view} at startup. */
   public void load(StorageView view) {
-    Membership read = StoredRows.decode(Tables.MEMBERS, () -> read(view));
-    requireKnown(read.level());
-    replaceWith(read);
+    replaceWith(StoredRows.decode(Tables.MEMBERS, () -> readRows(view)));
   }
 
   /**
@@ -97,12 +126,20 @@ public final class MemberRegistry {
    */
   public void replaceWith(MemberRegistry other) {
     requireKnown(other.membership.level());
+    forcedRemovals = other.forcedRemovals;
+    awaitsRaise = other.awaitsRaise;
     replaceWith(other.membership);
   }
 
   /** Reads the membership from {@code view}. */
   @OnLane("any")
   public static Membership read(StorageView view) {
+    return readRows(view).membership;
+  }
+
+  private static MemberRegistry readRows(StorageView view) {
+    MemberRegistry read = new MemberRegistry();
+    Map<Long, ForcedRemoval> forced = new TreeMap<>();
     List<Member> members = new ArrayList<>();
     List<Long> removed = new ArrayList<>();
     String version = "";
@@ -118,6 +155,8 @@ public final class MemberRegistry {
           target = cursor.value().toUtf8();
         } else if (key.equals(LEVEL)) {
           level = cursor.value().asByteBuffer().getInt();
+        } else if (key.equals(RAISE)) {
+          read.awaitsRaise = true;
         } else {
           InvariantViolation.check(
               key.length() == ID_KEY_LENGTH,
@@ -125,7 +164,12 @@ public final class MemberRegistry {
           long id = key.asByteBuffer().getLong(1);
           switch (key.byteAt(0)) {
             case MEMBER -> members.add(MemberFormat.decode(id, cursor.value()));
-            case REMOVED -> removed.add(id);
+            case REMOVED -> {
+              removed.add(id);
+              if (!cursor.value().isEmpty()) {
+                forced.put(id, ForcedRemoval.decode(cursor.value()));
+              }
+            }
             case ANNOUNCED -> releases.add(release(id, cursor.value()));
             default ->
                 throw new InvariantViolation("the member table has a key of an unknown kind");
@@ -133,7 +177,9 @@ public final class MemberRegistry {
         }
       }
     }
-    return new Membership(members, removed, version, target, releases, level);
+    read.membership = new Membership(members, removed, version, target, releases, level);
+    read.forcedRemovals = forced;
+    return read;
   }
 
   /**
@@ -149,6 +195,10 @@ public final class MemberRegistry {
       return refusal;
     }
     long id = change.member().id();
+    ForcedRemoval forced = change.forced();
+    if (forced != null) {
+      demandRaise(batch);
+    }
     switch (change.kind()) {
       case ADD_VOTER, ADD_LEARNER -> store(change.member(), batch);
       case PROMOTE -> store(withVote(require(id)), batch);
@@ -156,7 +206,13 @@ public final class MemberRegistry {
       case REMOVE -> {
         batch.add(new Mutation.Delete(Tables.MEMBERS, key(MEMBER, id)));
         batch.add(new Mutation.Delete(Tables.MEMBERS, key(ANNOUNCED, id)));
-        batch.add(new Mutation.Put(Tables.MEMBERS, key(REMOVED, id), Bytes.EMPTY));
+        Bytes record = forced == null ? Bytes.EMPTY : forced.encode();
+        batch.add(new Mutation.Put(Tables.MEMBERS, key(REMOVED, id), record));
+        if (forced != null) {
+          Map<Long, ForcedRemoval> next = new TreeMap<>(forcedRemovals);
+          next.put(id, forced);
+          forcedRemovals = next;
+        }
         replaceWith(membership.withRemoved(id));
       }
     }

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * The result of asking several peer URLs for their cluster description.
@@ -29,10 +30,19 @@ record Survey(Map<String, ClusterDescription> descriptions, Map<String, String> 
    */
   static CompletableFuture<Survey> of(
       PeerNetwork network, Collection<String> urls, long timeoutNanos) {
+    return of(network, urls, timeoutNanos, _ -> {});
+  }
+
+  /** Also passes each response to {@code observer}, as soon as it arrives. */
+  static CompletableFuture<Survey> of(
+      PeerNetwork network,
+      Collection<String> urls,
+      long timeoutNanos,
+      Consumer<ClusterDescription> observer) {
     Survey survey = new Survey(new ConcurrentSkipListMap<>(), new ConcurrentSkipListMap<>());
     return CompletableFuture.allOf(
             urls.stream()
-                .map(url -> survey.ask(network, url, timeoutNanos))
+                .map(url -> survey.ask(network, url, timeoutNanos, observer))
                 .toArray(CompletableFuture<?>[]::new))
         .thenApply(_ -> survey);
   }
@@ -58,11 +68,15 @@ record Survey(Map<String, ClusterDescription> descriptions, Map<String, String> 
         });
   }
 
-  private CompletableFuture<?> ask(PeerNetwork network, String url, long timeoutNanos) {
+  private CompletableFuture<?> ask(
+      PeerNetwork network, String url, long timeoutNanos, Consumer<ClusterDescription> observer) {
     return network
         .ask(url, timeoutNanos)
         .thenApply(ClusterDescription::decode)
-        .thenAccept(description -> descriptions.put(url, description))
+        .thenAccept(description -> {
+          descriptions.put(url, description);
+          observer.accept(description);
+        })
         .exceptionally(failure -> {
           failed(url, failure);
           return null;

@@ -143,6 +143,12 @@ public sealed interface Command<R> {
   record RaiseLevel(int level) implements Command<HeaderResult> {}
 
   /**
+   * Skips revisions and compacts the history, if a restore or a takeover has demanded that. It
+   * needs no feature, because only a release that knows it can have made the demand.
+   */
+  record RaiseRevision(long clockMicros) implements Command<HeaderResult> {}
+
+  /**
    * Changes users and roles, or issues a token.
    *
    * @param request the request, with a hash or fingerprint in place of a password

@@ -51,6 +51,7 @@ final class CommandBodies {
   private static final int PLUGIN_LOGIN = 3003;
   private static final int INITIAL_USERS = 3004;
   private static final int REPLACE_PERMISSIONS = 3005;
+  private static final int RAISE_REVISION = 3010;
 
   private CommandBodies() {}
 
@@ -73,6 +74,7 @@ final class CommandBodies {
       case MemberAttributes _ -> MEMBER_ATTRIBUTES;
       case ClusterVersion _ -> CLUSTER_VERSION;
       case DowngradeInfo _ -> DOWNGRADE_INFO;
+      case Command.RaiseRevision _ -> RAISE_REVISION;
       case RaiseLevel _ -> RAISE_LEVEL;
       case Auth(var request) -> AuthBodies.number(request);
     };
@@ -115,6 +117,7 @@ final class CommandBodies {
       case PluginLogin(var login) -> AuthBodies.size(login);
       case InitialUsers(var changes) -> AuthBodies.size(changes);
       case ReplacePermissions replace -> AuthBodies.size(replace.grant());
+      case Command.RaiseRevision(long micros) -> numberSize(1, micros);
       case RaiseLevel(int level) -> numberSize(1, level);
       case Auth(var request) -> AuthBodies.size(request);
     };
@@ -179,6 +182,7 @@ final class CommandBodies {
       case PluginLogin(var login) -> AuthBodies.write(out, login);
       case InitialUsers(var changes) -> AuthBodies.write(out, changes);
       case ReplacePermissions replace -> AuthBodies.write(out, replace.grant());
+      case Command.RaiseRevision(long micros) -> out.number(1, micros);
       case RaiseLevel(int level) -> out.number(1, level);
       case Auth(var request) -> AuthBodies.write(out, request);
       case ClusterVersion version -> out.text(1, version.version());
@@ -221,6 +225,7 @@ final class CommandBodies {
         yield new AlarmCommand(action(numbers[1]), new Alarm(numbers[2], kind(numbers[3])));
       }
       case MEMBER_ATTRIBUTES -> readAttributes(in);
+      case RAISE_REVISION -> new Command.RaiseRevision(numbers(in, 1)[1]);
       case RAISE_LEVEL -> new RaiseLevel(in.toInt(numbers(in, 1)[1]));
       case CLUSTER_VERSION -> {
         String version = "";

@@ -317,6 +317,10 @@ public final class KvFacade implements KvService {
       Operation operation,
       boolean serializable,
       Function<Identity, CompletableFuture<R>> read) {
+    Reason refusal = memberStatus.rejectionOfKeys();
+    if (refusal != null) {
+      return StoreFutures.refused(refusal);
+    }
     return serializable || barrier.tryPass() != null
         ? callers.read(caller, permission(operation), read)
         : StoreFutures.then(

@@ -3,6 +3,7 @@ package io.cairn.kernel.maintenance;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.cluster.Membership;
 import io.cairn.kernel.command.Command;
@@ -28,7 +29,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>If a majority of the voters agrees, the members that differ are at fault, and are told to
  * rebuild their engines. Learners do not count toward the majority, because they may have copied
- * their data from a leader that had diverged.
+ * their data from a leader that had diverged. Without a majority, no member serves keys until a
+ * later vote or the operator decides.
  */
 @ThreadSafe
 final class HashVote {
@@ -113,8 +115,8 @@ final class HashVote {
           .log()
           .error(
               "members have different data, but too few voters have sent a hash to show which"
-                  + " member is at fault; the comparison will be repeated. Start the voters that"
-                  + " are down, or compare the members with 'etcdctl endpoint hashkv'",
+                  + " member is at fault, so no member serves keys; start the voters that are down."
+                  + " If they are lost, see 'Members with different data' in the manual",
               field("revision", revision),
               field("hashes", shown.toString()));
       return;
@@ -123,10 +125,10 @@ final class HashVote {
         .log()
         .error(
             isUnknown
-                ? "members have different data, and no majority agrees, so no member is"
-                    + " rebuilt; compare the members with 'etcdctl endpoint hashkv', decide"
-                    + " which data to keep, and remove all other members before you add any. With a"
-                    + " shared log, use --force-new-cluster and a new schema instead"
+                ? "members have different data, and no majority agrees, so no member"
+                    + " serves keys; compare the members with 'etcdctl endpoint hashkv', decide"
+                    + " whose data to keep, stop all members, and start that one with"
+                    + " --force-new-cluster. With a shared log, also name a new schema"
                 : "members have different data; each member that differs from the majority"
                     + " will rebuild its storage engine. If a member fails to rebuild, remove"
                     + " it and add it again with an empty directory",
@@ -137,18 +139,15 @@ final class HashVote {
                 isUnknown
                     ? "unknown"
                     : atFault.stream().map(Long::toHexString).toList().toString()));
-    if (raisesAlarms) {
-      for (long member : atFault) {
-        // A failed proposal is not retried. The alarm is proposed again if a mismatch is found at a
-        // later revision.
-        var _ =
-            context
-                .proposer()
-                .propose(
-                    new Command.AlarmCommand(
-                        Alarm.Action.ACTIVATE, new Alarm(member, Alarm.Kind.CORRUPT)));
-      }
+    if (raisesAlarms && !isUnknown) {
+      atFault.forEach(
+          member -> propose(Alarm.Action.ACTIVATE, new Alarm(member, Alarm.Kind.CORRUPT)));
     }
+  }
+
+  /** A failed proposal is repeated by a later comparison that finds the difference. */
+  private void propose(Alarm.Action action, Alarm alarm) {
+    var _ = context.proposer().propose(new Command.AlarmCommand(action, alarm));
   }
 
   /** Makes a member of the majority replace the snapshot in a shared log. */
@@ -200,7 +199,7 @@ final class HashVote {
   }
 
   /**
-   * Repeated comparisons of the same data. Each member is reported once, so an alarm is not raised
+   * Repeated comparisons of the same data. Each member is reported once, so its alarm is not raised
    * again after an operator disarms it.
    */
   @OnLane("owner")
@@ -221,6 +220,12 @@ final class HashVote {
         report(revision, hashes, raisesAlarms);
       }
       contradict(revision, hashes);
+      boolean isDisputed =
+          hashes.atFault().stream().allMatch(id -> id == MemberHashes.UNKNOWN_MEMBER);
+      if (isDisputed != context.memberStatus().isDisputed()) {
+        propose(
+            isDisputed ? Alarm.Action.ACTIVATE : Alarm.Action.DEACTIVATE, AlarmRegistry.DISPUTE);
+      }
       return isNew;
     }
   }

@@ -29,6 +29,7 @@ import io.cairn.spi.store.BackupStream;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.MaintenanceService;
 import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.Refusal;
 import io.cairn.spi.store.ResponseHeader;
 import io.cairn.spi.store.StoreException;
 import java.util.concurrent.CompletableFuture;
@@ -335,7 +336,25 @@ public final class MaintenanceFacade implements MaintenanceService {
     Reason refusal = memberStatus.rejectionWithoutLeader(caller);
     return refusal != null
         ? StoreFutures.refused(refusal)
-        : context.callers().administer(caller, identity -> backup(caller.call()));
+        : context
+            .callers()
+            .administer(caller, _ -> StoreFutures.then(passBarrier(), _ -> backup(caller.call())));
+  }
+
+  /** A member that is cut off would otherwise save an old state, and report success. */
+  private CompletableFuture<State> passBarrier() {
+    return context
+        .barrier()
+        .pass()
+        .exceptionallyCompose(failure ->
+            StoreFutures.cause(failure) instanceof StoreException refusal
+                    && refusal.reason() instanceof Reason.Stopped
+                ? CompletableFuture.failedFuture(refusal)
+                : CompletableFuture.failedFuture(
+                    Refusal.FAILED_PRECONDITION.because(
+                        "this member cannot confirm that it has all acknowledged writes; take the"
+                            + " backup from another member. If the majority is lost, stop this"
+                            + " one, and run 'cairnutl snapshot save FILE --data-dir DIR'")));
   }
 
   private CompletableFuture<BackupStream> backup(Caller.Call call) {

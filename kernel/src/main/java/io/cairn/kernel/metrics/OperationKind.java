@@ -51,7 +51,7 @@ public enum OperationKind {
       case Command.Put _ -> PUT;
       case Command.DeleteRange _ -> DELETE_RANGE;
       case Command.Txn _ -> TXN;
-      case Command.Compaction _ -> COMPACTION;
+      case Command.Compaction _, Command.RaiseRevision _ -> COMPACTION;
       case Command.LeaseGrant _ -> LEASE_GRANT;
       case Command.LeaseRevoke _ -> LEASE_REVOKE;
       case Command.LeaseCheckpoint _ -> LEASE_CHECKPOINT;

@@ -32,6 +32,7 @@ public final class MemberStatus {
   private final boolean learnerServesReads;
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
   private final List<Runnable> withdrawalActions = new CopyOnWriteArrayList<>();
+  private final List<Runnable> disputeActions = new CopyOnWriteArrayList<>();
   private final List<Runnable> availabilityActions = new CopyOnWriteArrayList<>();
   private final List<LongConsumer> watchMovers = new CopyOnWriteArrayList<>();
   private final WaitingRequests waiting = new WaitingRequests();
@@ -41,6 +42,7 @@ public final class MemberStatus {
   private volatile Leadership leadership = Leadership.NONE;
   private volatile boolean learner;
   private volatile boolean isWithdrawn;
+  private volatile boolean isDisputed;
   private volatile Availability availability = Availability.FULL;
   private final LongAdder leaderChanges = new LongAdder();
 
@@ -103,6 +105,28 @@ public final class MemberStatus {
       return new Reason.Stopped();
     }
     return caller.requireLeader() && leadership.leader() == 0 ? new Reason.NoLeader() : null;
+  }
+
+  /** Returns a refusal if no key may be read, because it is unknown whose data is right. */
+  public @Nullable Reason rejectionOfKeys() {
+    return isDisputed ? new Reason.CorruptCluster() : null;
+  }
+
+  public boolean isDisputed() {
+    return isDisputed;
+  }
+
+  /** Called on the apply lane with each published state. */
+  public void disputed(boolean next) {
+    if (next != isDisputed) {
+      isDisputed = next;
+      disputeActions.stream().filter(_ -> next).forEach(Runnable::run);
+    }
+  }
+
+  /** Registers an action to run when a dispute begins. It must not block. */
+  public void whenDisputed(Runnable action) {
+    disputeActions.add(action);
   }
 
   /**

@@ -251,6 +251,13 @@ public final class EngineFlusher implements FlushedEngine {
     throttling.await(() -> commitAhead(unpublished));
   }
 
+  /** Runs {@code action} while no commit is in progress. */
+  public void whileIdle(Runnable action) {
+    synchronized (commits) {
+      action.run();
+    }
+  }
+
   private void commitAhead(RecentView unpublished) {
     synchronized (commits) {
       commitQueued();

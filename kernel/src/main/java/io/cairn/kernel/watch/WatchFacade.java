@@ -97,6 +97,7 @@ public final class WatchFacade implements WatchService, AutoCloseable {
             scheduler,
             rng,
             options);
+    memberStatus.whenDisputed(hub::endDisputed);
     memberStatus.whenWithdrawn(hub::close);
   }
 
@@ -109,6 +110,7 @@ public final class WatchFacade implements WatchService, AutoCloseable {
   @Override
   public WatchStream open(Caller caller, Runnable wake) {
     Reason refusal = memberStatus.rejectionOfStream(caller, memberStatus.rejectionOfRead(caller));
+    refusal = refusal != null ? refusal : memberStatus.rejectionOfKeys();
     if (refusal != null) {
       throw new StoreException(refusal);
     }

@@ -91,6 +91,11 @@ final class WatchHub {
     open.forEach(stream -> stream.end(new Reason.Stopped()));
   }
 
+  /** Ends all streams, because a new watcher could read a history that is in dispute. */
+  void endDisputed() {
+    lane.execute(() -> openStreams().forEach(stream -> stream.end(new Reason.Stopped())));
+  }
+
   /** The revision up to which all watchers have been notified. */
   long revision() {
     return revision;

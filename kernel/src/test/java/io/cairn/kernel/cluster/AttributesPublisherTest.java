@@ -34,6 +34,7 @@ final class AttributesPublisherTest implements Proposer, EventLog {
               0xa1, "m1", List.of("http://127.0.0.1:2379", "http://c:2379"), "3.7.1", 1),
           () -> CompletableFuture.completedFuture(List.of()),
           this,
+          CompletableFuture::allOf,
           time,
           time.lane("background"),
           this,
@@ -51,7 +52,8 @@ final class AttributesPublisherTest implements Proposer, EventLog {
                 + " local-member-id=a1"
                 + " local-member-attributes={Name:m1 ClientURLs:[http://127.0.0.1:2379"
                 + " http://c:2379]}"
-                + " error=no majority of the voting members accepted it in time; retrying"
+                + " error=no majority of the voting members accepted it in time; retrying. "
+                + Takeover.ADVICE
                 + " unreachable-members=[m2=http://127.0.0.1:22380]");
     refusal = null;
     time.passMillis(1_000);

@@ -65,6 +65,14 @@ final class CommandCodecTest {
   }
 
   @Test
+  void raiseKeepsItsClock() {
+    var raise = new Command.RaiseRevision(1_800_000_000_000_000L);
+
+    assertThat(CommandCodec.decode(CommandCodec.encode(3, Identity.ANONYMOUS, raise)).command())
+        .isEqualTo(raise);
+  }
+
+  @Test
   void zeroOperandOfACompareIsKept() {
     Txn txn =
         new Txn(

@@ -3,6 +3,7 @@ package io.cairn.kernel.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.PeerRequest;
 import io.cairn.kernel.peer.PeerResponse;
@@ -156,7 +157,7 @@ final class HistoryComparisonTest {
     errors.put(others.getFirst(), 1);
     errors.remove(others.getLast());
     compact();
-    assertThat(alarms()).isEmpty();
+    assertThat(alarms()).containsExactly(AlarmRegistry.DISPUTE);
     assertThat(contradicted).isEmpty();
     assertThat(leader.logged).filteredOn(line -> line.contains("too few voters")).hasSize(1);
 

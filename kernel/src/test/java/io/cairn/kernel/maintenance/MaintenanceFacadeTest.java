@@ -2,8 +2,10 @@
 package io.cairn.kernel.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.kernel.backup.ParsedDatabase;
+import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.cluster.MemberChange;
 import io.cairn.kernel.request.PendingResult;
 import io.cairn.kernel.virtual.KernelWorld;
@@ -20,7 +22,9 @@ import io.cairn.spi.store.MaintenanceService.KvHash;
 import io.cairn.spi.store.MaintenanceService.Status;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.PutResult;
+import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Objects;
@@ -164,6 +168,30 @@ final class MaintenanceFacadeTest {
 
     alarm(Alarm.Action.ACTIVATE, NO_SPACE);
     assertThat(world.done(maintenance.hash(Caller.LOCAL)).hash()).isNotEqualTo(before);
+  }
+
+  @Test
+  void memberThatIsCutOffRefusesABackupAndNamesTheOtherWay() {
+    world.consensus().cutOff();
+
+    assertThat(world.refused(maintenance.backup(Caller.LOCAL)).toString())
+        .contains("snapshot save FILE --data-dir");
+  }
+
+  @Test
+  void noKeyIsServedWhileTheDataIsDisputed() {
+    var watch = world.kernel().watch().open(Caller.LOCAL, () -> {});
+    RangeRequest read = RangeRequest.of(KeyRange.single(Bytes.utf8("k")));
+
+    world.raise(AlarmRegistry.DISPUTE);
+
+    assertThat(world.refused(put("k", "v"))).isEqualTo(new Reason.CorruptCluster());
+    assertThat(world.refused(world.kernel().kv().range(Caller.LOCAL, read)))
+        .isEqualTo(new Reason.CorruptCluster());
+    assertThatThrownBy(watch::next).isInstanceOf(StoreException.class);
+
+    alarm(Alarm.Action.DEACTIVATE, AlarmRegistry.DISPUTE);
+    assertThat(world.done(world.kernel().kv().range(Caller.LOCAL, read)).count()).isZero();
   }
 
   @Test

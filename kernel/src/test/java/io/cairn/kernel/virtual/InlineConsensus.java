@@ -33,6 +33,7 @@ public final class InlineConsensus implements Consensus {
   public record Entry(long index, long term, Bytes payload, @Nullable ConfigurationChange change) {}
 
   private final List<Entry> log = new ArrayList<>();
+  private boolean isCutOff;
   private final List<CommittedEntry> held = new ArrayList<>();
   private final Map<Long, Long> acknowledged = new TreeMap<>();
   private final Map<Long, Duration> silences = new TreeMap<>();
@@ -77,7 +78,8 @@ public final class InlineConsensus implements Consensus {
     List<CommittedEntry> before = List.copyOf(held);
     held.replaceAll(each -> new CommittedEntry(each.index(), each.term(), each.payload(), null));
     for (CommittedEntry entry : before) {
-      if (entry.proposal() instanceof Proposal proposal) {
+      Proposal proposal = entry.proposal();
+      if (proposal != null) {
         proposal.dropped(DropReason.TIMED_OUT);
       }
     }
@@ -109,6 +111,11 @@ public final class InlineConsensus implements Consensus {
   /** Makes the status show another leader, without telling the state machine. */
   public synchronized void deposeUnnoticed() {
     deposed = true;
+  }
+
+  /** Confirms no further read. */
+  public synchronized void cutOff() {
+    isCutOff = true;
   }
 
   /** Makes this engine pass for one with a shared log. */
@@ -204,6 +211,10 @@ public final class InlineConsensus implements Consensus {
 
   @Override
   public synchronized CompletionStage<Long> readIndex() {
+    if (isCutOff) {
+      return CompletableFuture.failedFuture(
+          new ConsensusException(ConsensusException.Kind.TIMED_OUT, "the test has cut it off"));
+    }
     return stopped
         ? CompletableFuture.failedFuture(
             new ConsensusException(ConsensusException.Kind.STOPPED, "the test has stopped it"))
@@ -212,7 +223,7 @@ public final class InlineConsensus implements Consensus {
 
   @Override
   public synchronized long tryReadIndex() {
-    return stopped ? NO_INDEX : log.size();
+    return stopped || isCutOff ? NO_INDEX : log.size();
   }
 
   @Override

@@ -35,6 +35,8 @@ public final class KernelWorld implements AutoCloseable {
   public static final long CLUSTER = 77;
 
   /** The member's id. */
+  public static final long INCARNATION = 33;
+
   public static final long MEMBER = 5;
 
   /** All logged messages. */
@@ -129,13 +131,16 @@ public final class KernelWorld implements AutoCloseable {
 
   /** Sets the member's join mode from its next start on. */
   public void joinMode(JoinMode next) {
-    policy = new Kernel.Policy(next, false, 0, Optional.empty(), Optional.empty(), List.of());
+    policy =
+        new Kernel.Policy(
+            INCARNATION, next, false, 0, Optional.empty(), Optional.empty(), List.of());
   }
 
   /** Starts the member again with another policy. */
   public void restartWith(boolean learnerServesReads, long scrubNanos) {
     policy =
         new Kernel.Policy(
+            INCARNATION,
             policy.joinMode(),
             learnerServesReads,
             scrubNanos,

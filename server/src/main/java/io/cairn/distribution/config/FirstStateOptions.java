@@ -13,7 +13,7 @@ import java.util.Optional;
 /**
  * What a cluster begins with if none of its members has data.
  *
- * @param source a backup file, {@link #ARCHIVE}, or empty if nothing is restored
+ * @param source a backup file, or {@link #ARCHIVE}
  * @param arguments the options of the restore, as {@code cairnutl} takes them
  * @param id tells two restores of the same state apart
  */
@@ -37,14 +37,14 @@ public record FirstStateOptions(String source, List<String> arguments, String id
   private static final Flag<String> ID =
       SECTION.text(
           "initial-restore-id", "", "Any name; a new one allows the same restore once more.");
-  private static final Flag<Boolean> GUARD =
+  public static final Flag<Boolean> REQUIRE_EMPTY_ARCHIVE =
       SECTION.protecting(
           SECTION.bool(
               "initial-require-empty-archive",
-              false,
+              true,
               "Do not begin an empty cluster if the archive has data."));
 
-  /** Empty if a new cluster begins empty without any check. */
+  /** Empty if nothing is restored. */
   public static final Setting<Optional<FirstStateOptions>> GIVEN =
       SECTION.derive(FirstStateOptions::read);
 
@@ -60,31 +60,32 @@ public record FirstStateOptions(String source, List<String> arguments, String id
       require(
           arguments.isEmpty() && ID.of(values).isEmpty(),
           ARGUMENTS + " and " + ID + " have no effect without " + RESTORE);
-      if (!GUARD.of(values)) {
-        return Optional.empty();
-      }
+      require(
+          !REQUIRE_EMPTY_ARCHIVE.isGiven(values)
+              || !REQUIRE_EMPTY_ARCHIVE.of(values)
+              || !ArchiveSettings.URL.of(values).isEmpty(),
+          REQUIRE_EMPTY_ARCHIVE + " needs " + ArchiveSettings.URL);
+      return Optional.empty();
     }
-    Flag<?> given = source.isEmpty() ? GUARD : RESTORE;
-    boolean readsArchive = source.isEmpty() || source.equals(ARCHIVE);
+    boolean readsArchive = source.equals(ARCHIVE);
     require(
         !readsArchive || !ArchiveSettings.URL.of(values).isEmpty(),
-        given + " needs " + ArchiveSettings.URL);
+        RESTORE + " needs " + ArchiveSettings.URL);
     require(
         ClusterOptions.DISCOVERY.of(values) instanceof Discovery.None,
-        given + " needs --initial-cluster in place of discovery");
+        RESTORE + " needs --initial-cluster in place of discovery");
     Collection<List<String>> peerUrls = ClusterOptions.ORIGIN.of(values).initial().values();
     require(
-        source.isEmpty()
-            || peerUrls.size() <= 1
+        peerUrls.size() <= 1
             || peerUrls.stream().flatMap(List::stream).allMatch(url -> url.startsWith("https:")),
         RESTORE
             + " needs https peer URLs and --peer-client-cert-auth, so that the other members can"
             + " join; without them, restore each member with cairnutl");
     require(
         RepairOptions.AUTO_REJOIN.of(values) || peerUrls.size() <= 1,
-        given + " needs " + RepairOptions.AUTO_REJOIN + " in a cluster of several members");
+        RESTORE + " needs " + RepairOptions.AUTO_REJOIN + " in a cluster of several members");
     require(
-        source.isEmpty() || MemberOptions.WAL_DIR.of(values).isEmpty(),
+        MemberOptions.WAL_DIR.of(values).isEmpty(),
         RESTORE + " cannot fill " + MemberOptions.WAL_DIR + "; restore with cairnutl");
     List<String> known = readsArchive ? FOR_ARCHIVE : FOR_FILE;
     require(

@@ -23,7 +23,9 @@ public final class RepairOptions {
       SECTION.nanos("scrub-period", "1h", "Time between verifications of the engine; 0: off.");
   public static final Flag<Boolean> FORCE_NEW_CLUSTER =
       SECTION.bool(
-          "force-new-cluster", false, "Continue as a one-member cluster, removing all others.");
+          "force-new-cluster",
+          false,
+          "Take over as the only member, if the majority is lost. Acts once.");
   public static final Flag<Boolean> ACCEPT_DATA_LOSS =
       SECTION.bool(
           "accept-data-loss", false, "Continue a recovery that may lose acknowledged writes.");

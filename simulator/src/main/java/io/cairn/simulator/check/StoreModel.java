@@ -185,6 +185,7 @@ public final class StoreModel {
           Command.PluginLogin _,
           Command.InitialUsers _,
           Command.ReplacePermissions _,
+          Command.RaiseRevision _,
           Command.RaiseLevel _ ->
           null;
     };
@@ -282,6 +283,8 @@ public final class StoreModel {
           Command.ArchiveTimeline _,
           Command.RaiseLevel _ ->
           new HeaderResult(header(revision));
+      case Command.RaiseRevision _ ->
+          throw new IllegalArgumentException("only the operator replaces a history");
       case Command.InitialUsers(List<AuthRequest> changes) -> {
         if (!Command.InitialUsers.appliesTo(access.view())) {
           yield new Reason.UserExists();

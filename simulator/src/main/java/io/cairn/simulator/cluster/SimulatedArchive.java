@@ -48,8 +48,7 @@ public final class SimulatedArchive {
         new ArchiveOptions.Policy(
             retentionMillis, 100L << dice.below(4), 500L << dice.below(3), false),
         512 << dice.below(8),
-        dice.below(4) == 0 ? 4096 : 1 << 20,
-        false);
+        dice.below(4) == 0 ? 4096 : 1 << 20);
   }
 
   /** The number of deltas that the archive's merged deltas name as their sources. */

@@ -86,6 +86,9 @@ public final class SimulatedServer implements MemberHost {
     /** Called when the running member decides to rebuild its engine. */
     default void foundDamage() {}
 
+    /** Called when the running member would restart its process to rejoin. */
+    default void restartToRejoin() {}
+
     /** Called when the start has ended, and again if a serving member is removed. */
     void reached(StartResult result);
   }
@@ -209,6 +212,11 @@ public final class SimulatedServer implements MemberHost {
   @Override
   public void connected(Kernel kernel) {
     owner.connected();
+  }
+
+  @Override
+  public void restartToRejoin() {
+    owner.restartToRejoin();
   }
 
   @Override

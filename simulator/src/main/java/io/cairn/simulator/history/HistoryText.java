@@ -221,6 +221,7 @@ public final class HistoryText {
           Command.PluginLogin _,
           Command.InitialUsers _,
           Command.ReplacePermissions _,
+          Command.RaiseRevision _,
           Command.RaiseLevel _ ->
           "nothing";
       case Command.Auth(AuthRequest change) -> "auth " + AuthText.format(change);

@@ -42,14 +42,13 @@ final class Bucket {
     setReachable(true);
   }
 
-  ArchiveOptions options(boolean hasKey, boolean isForced) {
+  ArchiveOptions options(boolean hasKey) {
     return new ArchiveOptions(
         store,
         hasKey ? keys : ArchiveKeys.NONE,
         new ArchiveOptions.Policy(0, 500, 4_000, false),
         16 << 10,
-        1 << 20,
-        isForced);
+        1 << 20);
   }
 
   void setReachable(boolean isReachable) {
@@ -61,6 +60,10 @@ final class Bucket {
         requireEncrypted(path);
       }
     });
+  }
+
+  boolean isEmpty() throws IOException {
+    return Timeline.listNames(store).isEmpty();
   }
 
   Timeline timeline(String name) {

@@ -21,6 +21,7 @@ import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.DiskFile;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.store.Alarm;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Comparator;
@@ -44,8 +45,11 @@ final class Disasters {
     this.remedies = remedies;
   }
 
-  void setUp(boolean sharesLog) {
+  void setUp(boolean sharesLog) throws IOException {
     abandonCluster(sharesLog);
+    if (!site.bucket.isEmpty()) {
+      requireNoEmptyStore();
+    }
     site.ledger.clear();
     site.ledger.resume();
     site.riskStorm();
@@ -53,6 +57,40 @@ final class Disasters {
       machine.mountEmpty();
       machine.start();
     }
+  }
+
+  private void requireNoEmptyStore() {
+    for (Machine machine : site.machines) {
+      machine.mountEmpty();
+      machine.start();
+    }
+    if (site.within(5_000, () -> site.machines.stream().anyMatch(Machine::isServing))) {
+      site.fail("V5", "an empty store begins, although the archive has data");
+    }
+    for (Machine machine : site.machines) {
+      machine.kill();
+      machine.flags.add(Flag.NO_ARCHIVE_GUARD);
+    }
+  }
+
+  /** Changes the data of one of two members, and keeps that of the other. */
+  void dispute() {
+    Machine wrong = site.victim();
+    Machine right = site.others(wrong).getFirst();
+    var _ = site.request(List.of(wrong), store -> store.flusher().flush().thenApply(_ -> true));
+    Mishaps.alterRecord(wrong.volume.openedEngine());
+    site.await("an alarm", () -> !remedies.alarms(Alarm.Action.GET, 0).isEmpty());
+    site.ledger.suspend();
+    site.pass(1_000);
+    for (Machine machine : site.machines) {
+      if (site.attempt(machine, SideEffects::read).isPresent()) {
+        site.fail("V7", machine + " serves keys, although the members' data differs");
+      }
+    }
+    wrong.isSuspect = true;
+    wrong.kill();
+    right.stop();
+    forceWithoutLoss(right, Long.MAX_VALUE);
   }
 
   void loseLog(Bucket.Archived archived) throws IOException {
@@ -113,8 +151,8 @@ final class Disasters {
     }
   }
 
-  private void forceWithoutLoss(Machine seed, long keptRevision) {
-    abandonCluster(true);
+  void forceWithoutLoss(Machine seed, long keptRevision) {
+    abandonCluster(site.sharesLog());
     if (!startForced(seed)) {
       throw new InvariantFailure(
           "V6", "the advised start does not keep the data: " + seed.describe());
@@ -158,6 +196,7 @@ final class Disasters {
   }
 
   private boolean startForced(Machine seed) {
+    seed.renewForceOption();
     site.riskStorm();
     seed.flags.add(Flag.FORCE_NEW_CLUSTER);
     seed.start();
@@ -166,7 +205,7 @@ final class Disasters {
   }
 
   private void growFrom(Machine seed, long keptRevision) {
-    site.ledger.continueAt(seed, keptRevision, !site.sharesLog());
+    site.ledger.continueAt(seed, keptRevision);
     site.riskStorm();
     for (Machine other : site.others(seed)) {
       remedies.replace(other);
@@ -187,7 +226,6 @@ final class Disasters {
     abandonCluster(site.sharesLog());
     ArchiveReader reader = archived.reader();
     Point point = select(archived);
-    long bump = Restoration.bumpBeyond(point.revision(), reader.highestRevision());
     List<Machine> founders = site.sharesLog() ? List.of(site.pick(site.machines)) : site.machines;
     List<ConfigurationChange> entries =
         founders.stream()
@@ -199,7 +237,7 @@ final class Disasters {
       for (Machine machine : founders) {
         fill(
             machine,
-            new Restoration(state.withoutHistory(), entries, bump),
+            new Restoration(state.withoutHistory(), entries, Restoration.RAISE),
             founders.stream().map(Machine::founderId).toList());
       }
     }
@@ -209,7 +247,7 @@ final class Disasters {
     } else {
       site.riskStorm();
       founders.forEach(Machine::start);
-      site.ledger.continueAt(site.pick(founders), Long.MAX_VALUE, false);
+      site.ledger.continueAt(site.pick(founders), Long.MAX_VALUE);
       disarmKeptAlarms();
     }
   }

@@ -23,6 +23,14 @@ public enum Incident {
   DRILL,
   /** The majority or the schema is lost, and a new cluster is forced. */
   LOST_LOG,
+  /** At least half of the voters are lost, and return. The operator may force the wrong member. */
+  LOST_SIDE,
+  /** A member of a healthy cluster starts with {@code --force-new-cluster}. */
+  NEEDLESS_FORCE,
+  /** An older copy of a directory completes a majority. */
+  FORK,
+  /** The data of two members differs, and no third can decide. */
+  DISPUTE,
   /** The database loses its latest commits. */
   DATABASE_TURNED_BACK,
   /** A killed Raft member is forced onto PostgreSQL. */
@@ -39,6 +47,9 @@ public enum Incident {
     return switch (this) {
       case LOST_DISK, OLDER_COPY -> sharesLog || members >= 3;
       case FORMER_VOLUME, SWAPPED_ADDRESSES, DIVERGENCE -> members >= 3;
+      case LOST_SIDE, NEEDLESS_FORCE -> !sharesLog && members >= 2;
+      case FORK -> !sharesLog && members == 3;
+      case DISPUTE -> members == 2;
       case DATABASE_TURNED_BACK, SET_UP_POSTGRES -> sharesLog;
       case OTHER_CONSENSUS, SET_UP_RAFT -> !sharesLog;
       case OTHER_OPTIONS, DRILL, LOST_LOG, RESTORE, CLOCK_STEP, ARCHIVE_OUTAGE -> true;

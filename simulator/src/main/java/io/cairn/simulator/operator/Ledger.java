@@ -107,15 +107,12 @@ final class Ledger {
    * Continues with the history that a member serves.
    *
    * @param keptRevision the operator has accepted the loss of the writes after this revision
-   * @param restartsClients whether the manual demands that, because revisions are used again
    */
-  void continueAt(Machine machine, long keptRevision, boolean restartsClients) {
+  void continueAt(Machine machine, long keptRevision) {
     SideEffects.Served result = site.request(List.of(machine), SideEffects::read);
     owed.keySet().retainAll(check(machine, result, keptRevision).keySet());
     called.clear();
-    if (restartsClients) {
-      revisions.tailMap(result.keys().header().revision(), false).clear();
-    } else if (!revisions.isEmpty()) {
+    if (!revisions.isEmpty()) {
       requireCancelledWatcher(machine, revisions.lastKey());
     }
     resume();

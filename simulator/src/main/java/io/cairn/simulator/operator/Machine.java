@@ -65,7 +65,8 @@ final class Machine implements SimulatedServer.Owner {
     AUTO_REJOIN,
     NO_AUTO_REPAIR,
     INITIAL_CORRUPT_CHECK,
-    NO_ARCHIVE_KEY
+    NO_ARCHIVE_KEY,
+    NO_ARCHIVE_GUARD
   }
 
   private record Running(MemberLife life, NetworkEnd network, SimulatedServer server) {}
@@ -119,7 +120,7 @@ final class Machine implements SimulatedServer.Owner {
     return hasGivenUp;
   }
 
-  /** Whether the process rebuilds a diverged engine. A forced one does not. */
+  /** Whether the process rebuilds a diverged engine. */
   boolean repairs() {
     return repairs;
   }
@@ -215,6 +216,19 @@ final class Machine implements SimulatedServer.Owner {
     start(Optional.empty());
   }
 
+  /** Starts the member once without {@code --force-new-cluster}, if that option is used up. */
+  void renewForceOption() {
+    flags.remove(Flag.FORCE_NEW_CLUSTER);
+    if (hasUsedForceOption()) {
+      start();
+      site.await("a start without the option", () -> !hasUsedForceOption());
+    }
+  }
+
+  private boolean hasUsedForceOption() {
+    return volume.disk().exists("member/FORCED");
+  }
+
   private void start(Optional<StartResult.Restart> previous) {
     kill();
     MemberLife life =
@@ -226,7 +240,7 @@ final class Machine implements SimulatedServer.Owner {
             new SimulatedServer(this, options(), site.knobs, site.reached, newRng()));
     running = next;
     timeline = "";
-    repairs = !flags.contains(Flag.NO_AUTO_REPAIR) && !flags.contains(Flag.FORCE_NEW_CLUSTER);
+    repairs = !flags.contains(Flag.NO_AUTO_REPAIR);
     if (site.isStormy() && site.oneIn(2)) {
       volume
           .disk()
@@ -243,20 +257,20 @@ final class Machine implements SimulatedServer.Owner {
   private SimulatedServer.Options options() {
     Map<String, List<String>> urls = new TreeMap<>();
     initialCluster.forEach(each -> urls.put(each.toString(), List.of(each.url)));
-    boolean isForced = flags.contains(Flag.FORCE_NEW_CLUSTER);
     long comparisonNanos = COMPARISON_MILLIS * Site.MILLI;
     return new SimulatedServer.Options(
         new InitialCluster(toString(), urls, flags.contains(Flag.EXISTING), TOKEN, List.of(url)),
         new MemberSettings.Start(
-            isForced,
+            flags.contains(Flag.FORCE_NEW_CLUSTER),
             flags.contains(Flag.ACCEPT_DATA_LOSS),
             flags.contains(Flag.INITIAL_CORRUPT_CHECK),
-            false),
+            false,
+            !flags.contains(Flag.NO_ARCHIVE_GUARD)),
         new MemberSettings.Upkeep(
             !flags.contains(Flag.NO_AUTO_REPAIR), flags.contains(Flag.AUTO_REJOIN), true, 0),
         new KernelOptions.Comparisons(comparisonNanos, comparisonNanos),
         new KernelOptions.Retention.Everything(),
-        Optional.of(site.bucket.options(!flags.contains(Flag.NO_ARCHIVE_KEY), isForced)));
+        Optional.of(site.bucket.options(!flags.contains(Flag.NO_ARCHIVE_KEY))));
   }
 
   /** Ends the process when its state is durable. An orderly stop would block the only thread. */
@@ -365,7 +379,10 @@ final class Machine implements SimulatedServer.Owner {
     switch (result) {
       case StartResult.Serving _ -> {
         isServing = true;
-        flags.removeAll(List.of(Flag.FORCE_NEW_CLUSTER, Flag.ACCEPT_DATA_LOSS));
+        flags.remove(Flag.ACCEPT_DATA_LOSS);
+        if (site.oneIn(2)) {
+          flags.remove(Flag.FORCE_NEW_CLUSTER); // Otherwise the operator forgets it.
+        }
         if (this != site.spare) {
           site.ledger.greet(this);
         }
@@ -397,6 +414,12 @@ final class Machine implements SimulatedServer.Owner {
     } else {
       giveUp(what);
     }
+  }
+
+  @Override
+  public void restartToRejoin() {
+    requireSuspect("it cannot keep its id");
+    restartLater(Optional.empty());
   }
 
   @Override

@@ -83,6 +83,7 @@ final class Mishaps {
   void startFormerVolume(Machine machine) {
     SimulatedDirectory own = machine.volume;
     machine.kill();
+    machine.flags.remove(Flag.FORCE_NEW_CLUSTER);
     machine.mount(site.pick(machine.formerVolumes).duplicate(site.dice));
     machine.start();
     // Both sides refuse each other. A slow start lets the healthy members hear of it first.
@@ -159,7 +160,7 @@ final class Mishaps {
   }
 
   /** Changes the value in the first record, which ends with its value. */
-  private static void alterRecord(StorageEngine engine) {
+  static void alterRecord(StorageEngine engine) {
     try (StorageView view = engine.view();
         Cursor records = view.scan(Tables.REVISIONS, Bytes.EMPTY, Bytes.EMPTY)) {
       InvariantViolation.check(records.next(), "the client has written a key");
@@ -185,7 +186,17 @@ final class Mishaps {
       copy.mountEmpty();
     }
     site.riskStorm();
+    boolean isCalm = !site.isStormy();
     copy.start();
+    site.await("the start of the copy", () -> copy.isServing() || copy.hasGivenUp());
+    if (original.schema == null && copy.hasGivenUp()) {
+      site.reached.count("forced copies refused");
+      copy.kill();
+      return;
+    }
+    if (original.schema == null && isCalm) {
+      site.fail("V7", "a forced copy of " + original + " serves while the original is reachable");
+    }
     var _ =
         site.request(
             List.of(copy),

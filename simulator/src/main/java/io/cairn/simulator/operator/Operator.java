@@ -20,6 +20,7 @@ public final class Operator implements AutoCloseable {
   private final Remedies remedies;
   private final Disasters disasters;
   private final Mishaps mishaps;
+  private final Takeovers takeovers;
 
   /** The archive at the last inspection; null before the first cluster is set up. */
   private Bucket.@Nullable Archived archived;
@@ -32,6 +33,7 @@ public final class Operator implements AutoCloseable {
     this.remedies = new Remedies(site);
     this.disasters = new Disasters(site, remedies);
     this.mishaps = new Mishaps(site, remedies);
+    this.takeovers = new Takeovers(site, remedies, disasters);
     this.inspectedMillis = site.wallMillis();
     if (site.oneIn(2)) {
       site.machines.forEach(machine -> machine.flags.add(Machine.Flag.AUTO_REJOIN));
@@ -80,6 +82,10 @@ public final class Operator implements AutoCloseable {
       case CLOCK_STEP -> mishaps.stepClock();
       case ARCHIVE_OUTAGE -> mishaps.interruptArchive();
       case LOST_LOG -> disasters.loseLog(before);
+      case LOST_SIDE -> takeovers.loseSide();
+      case NEEDLESS_FORCE -> takeovers.forceHealthyMember();
+      case FORK -> takeovers.forkHistory();
+      case DISPUTE -> disasters.dispute();
       case DATABASE_TURNED_BACK -> disasters.turnDatabaseBack(before);
       case OTHER_CONSENSUS -> disasters.changeConsensus(before);
       case RESTORE -> {
@@ -108,6 +114,7 @@ public final class Operator implements AutoCloseable {
     for (Machine machine : site.machines) {
       var _ = site.ledger.audit(machine);
       machine.isSuspect = false;
+      machine.flags.remove(Machine.Flag.NO_ARCHIVE_GUARD);
       machine.initialCluster = site.machines;
     }
     for (int i = 0; i < TIMES_CHECKED; i++) {

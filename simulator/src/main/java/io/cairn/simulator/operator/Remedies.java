@@ -24,6 +24,10 @@ final class Remedies {
           new Advice("remove it with 'etcdctl member remove", this::replace),
           new Advice("runs without --auto-rejoin", this::replace),
           new Advice("permanently removed", this::replace),
+          new Advice("add this member again", this::replace),
+          new Advice("Start this member without the option", this::dropForceOption),
+          new Advice("or omit the option", this::dropForceOption),
+          new Advice("start the members that have data", Machine::start),
           new Advice("has been copied; start with an empty data directory", this::replace),
           new Advice("error validating peerURLs", Machine::start),
           new Advice("cannot fetch cluster info", Machine::start),
@@ -60,6 +64,11 @@ final class Remedies {
     if (machine.hasGivenUp()) {
       site.fail("V6", "the operator finds no advice: " + machine.describe());
     }
+  }
+
+  void dropForceOption(Machine machine) {
+    machine.flags.remove(Flag.FORCE_NEW_CLUSTER);
+    machine.start();
   }
 
   private void supplyKey(Machine machine) {

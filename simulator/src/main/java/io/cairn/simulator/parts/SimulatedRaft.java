@@ -7,14 +7,16 @@ import io.cairn.consensusraft.log.LogCompactor;
 import io.cairn.consensusraft.runtime.RaftConsensus;
 import io.cairn.consensusraft.runtime.RaftSizes;
 import io.cairn.consensusraft.wal.WalOptions;
+import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.ConfigurationChange;
-import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.consensus.ConsensusStatus;
+import io.cairn.spi.consensus.ForcibleConsensus;
 import io.cairn.spi.consensus.Proposal;
 import io.cairn.spi.consensus.SnapshotSink;
 import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.environment.ThreadSafe;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -24,7 +26,7 @@ import java.util.function.Supplier;
  * KnownLog} and {@code CoreInside}.
  */
 @ThreadSafe
-final class SimulatedRaft implements Consensus, KnownLog, CoreInside {
+final class SimulatedRaft implements ForcibleConsensus, KnownLog, CoreInside {
   /** The number of log segments that are kept for followers. */
   private static final long SEGMENTS_FOR_OTHERS = 2;
 
@@ -78,6 +80,21 @@ final class SimulatedRaft implements Consensus, KnownLog, CoreInside {
   @Override
   public void observe(CoreObserver observer) {
     raft.observe(observer);
+  }
+
+  @Override
+  public StoredLog readLog(AppliedPoint applied) {
+    return raft.readLog(applied);
+  }
+
+  @Override
+  public void force(List<ConfigurationChange> changes) {
+    raft.force(changes);
+  }
+
+  @Override
+  public Position logEnd() {
+    return raft.logEnd();
   }
 
   @Override

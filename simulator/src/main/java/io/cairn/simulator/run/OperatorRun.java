@@ -29,7 +29,7 @@ public final class OperatorRun {
   /** Generates the plan for a seed, which {@link Simulation#run(Plan)} runs. */
   public static Plan plan(long seed) {
     Rng dice = new SplitMixRng(seed).split("incidents");
-    int members = new int[] {1, 2, 3, 3, 3, 3, 3, 5}[dice.below(8)];
+    int members = new int[] {1, 2, 2, 3, 3, 3, 3, 3, 4, 5}[dice.below(10)];
     boolean sharesLog = dice.below(2) == 0;
     List<Incident> possible =
         Stream.of(Incident.values()).filter(each -> each.isPossible(sharesLog, members)).toList();

@@ -110,7 +110,7 @@ final class Server implements SimulatedServer.Owner {
     var options =
         new SimulatedServer.Options(
             new InitialCluster(name, founders, false, "token", List.of(peerUrl)),
-            new MemberSettings.Start(false, false, false, false),
+            MemberSettings.Start.ORDINARY,
             new MemberSettings.Upkeep(false, false, true, 0),
             new KernelOptions.Comparisons(COMPARISON_NANOS, COMPARISON_NANOS),
             new KernelOptions.Retention.Everything(),

@@ -24,9 +24,8 @@ import java.util.List;
  *     reads
  * @param snapshotBytesPerSecondMax the maximum rate at which a snapshot is sent to another member;
  *     0 for no limit
- * @param forceNewCluster whether the member removes all others from its configuration and continues
- *     alone with everything in its log; this is {@code --force-new-cluster}, for clusters that have
- *     lost their majority permanently
+ * @param forceNewCluster whether an engine with a {@linkplain SharedLogPlugin shared log} creates a
+ *     missing log from this member's state. Other engines are {@linkplain ForcibleConsensus forced}
  * @param initialElectionTickAdvance whether a member shortens its first election timeout to about
  *     two heartbeats if it can reach a majority. This is {@code --initial-election-tick-advance},
  *     and must not be combined with {@code leaderLeaseReads}

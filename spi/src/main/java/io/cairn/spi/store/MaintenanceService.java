@@ -111,7 +111,7 @@ public interface MaintenanceService {
    */
   CompletionStage<KvHash> hashKv(Caller caller, long revision);
 
-  /** Opens a backup of this member. */
+  /** Opens a backup of this member. It has every write that was acknowledged before the call. */
   CompletionStage<BackupStream> backup(Caller caller);
 
   /** Transfers leadership to another member. */

@@ -71,7 +71,13 @@ final class ReleasedDataIT {
     Path data = directory.resolve("data");
     String tool = ServerProcess.launcher().resolveSibling("cairnutl").toString();
 
-    run(tool, "snapshot", "restore", directory.resolve("backup").toString(), "--data-dir=" + data);
+    run(
+        tool,
+        "snapshot",
+        "restore",
+        directory.resolve("backup").toString(),
+        "--bump-revision=0",
+        "--data-dir=" + data);
 
     assertContent(written, "default", data);
   }

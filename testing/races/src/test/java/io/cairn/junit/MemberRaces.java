@@ -219,8 +219,7 @@ final class MemberRaces {
             1 << 20,
             new VirtualObjectStore(),
             ArchiveKeys.NONE,
-            new ArchiveOptions.Policy(0, 200, 500, false),
-            false);
+            new ArchiveOptions.Policy(0, 200, 500, false));
     List<Archiver> archivers = new ArrayList<>();
     Members members =
         Members.onRaft(

@@ -13,12 +13,12 @@ import java.time.Instant;
 
 /** Restores an archived state, for {@code cairnutl} and for the server's first start. */
 public final class ArchiveRestore {
-  public static final String BUMP = "--bump-revision";
+  private static final String BUMP = SnapshotRestore.BUMP;
 
   private final long givenBump;
 
   public ArchiveRestore(OptionValues options) throws ToolException {
-    this.givenBump = options.number(BUMP, -1);
+    this.givenBump = options.number(BUMP, Restoration.RAISE);
   }
 
   /** Creates {@code member} from the state that the options of {@code archive} select. */
@@ -27,9 +27,10 @@ public final class ArchiveRestore {
     OpenArchive.Selection selected = archive.select(reader, OpenArchive.Selectors.TO);
     long revision = selected.point().revision();
     long highest = reader.highestRevision();
+    // The archive can grow between the restores of two members, which must get the same content.
     long bump =
-        givenBump >= 0 ? givenBump : defaultBump(revision, highest, member.founders().size());
-    if (bump < highest - revision) {
+        givenBump > 0 && member.founders().size() == 1 ? Math.max(givenBump, highest) : givenBump;
+    if (bump == 0 && revision < highest) {
       archive
           .log()
           .warn(
@@ -37,7 +38,7 @@ public final class ArchiveRestore {
                   + BUMP
                   + ", the restored cluster uses archived revisions again; restart all"
                   + " clients that watch",
-              field("revision", revision + bump),
+              field("revision", revision),
               field("highest-archived-revision", highest));
     }
     archive.progress().plan(3);
@@ -46,7 +47,7 @@ public final class ArchiveRestore {
       Restoration restoration =
           new Restoration(
               bump == 0 ? state.withHistory() : state.withoutHistory(), member.founders(), bump);
-      Restoration.Content content =
+      var _ =
           member.create(
               engine -> archive.step("restoring", () -> restoration.fill(engine, (_, _) -> {})));
       archive
@@ -58,31 +59,16 @@ public final class ArchiveRestore {
               field("archived-revision", state.revision()),
               field("archived-time", Instant.ofEpochMilli(state.millis())),
               field("keys", state.keyCount()),
-              field("revision", content.revision()));
+              field("raises-revision", bump > 0));
     }
     if (member.founders().size() > 1) {
       archive
           .log()
           .info(
               "use these options to restore the other members to the same state",
-              field("option", selected.option() + " " + BUMP + " " + bump));
+              field(
+                  "option",
+                  selected.option() + (bump == Restoration.RAISE ? "" : " " + BUMP + " " + bump)));
     }
-  }
-
-  /**
-   * Returns a bump that raises {@code revision} well above {@code highest}. All members need the
-   * same bump, but the archive changes between their restores, for example when the first of them
-   * start. A cluster of several members therefore never gets a bump that depends on the archive.
-   */
-  private static long defaultBump(long revision, long highest, int members) throws ToolException {
-    long bump = Restoration.bumpBeyond(revision, highest);
-    if (bump > Restoration.BUMP_STEP && members > 1) {
-      throw new ToolException(
-          ("the archive has revisions up to %d, which a restore of revision %d could use again;"
-                  + " restore every member with %s %d. If other members of the new cluster are"
-                  + " restored already, use the %s that their restore printed")
-              .formatted(highest, revision, BUMP, bump, BUMP));
-    }
-    return bump;
   }
 }

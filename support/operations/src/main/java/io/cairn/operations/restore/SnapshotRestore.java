@@ -61,7 +61,7 @@ public final class SnapshotRestore {
           field("data-dir", member.dataDir().toString()),
           field("backend", member.backendName()),
           field("revision", content.revision()),
-          field("compact-revision", content.compactRevision()));
+          field("raises-revision", bump > 0));
     } catch (BackupException | StorageException | IllegalStateException e) {
       throw new ToolException(e.getMessage(), e);
     } catch (IOException e) {
@@ -119,12 +119,8 @@ public final class SnapshotRestore {
   }
 
   private static long bump(OptionValues options) throws ToolException {
-    long bump = options.number(BUMP, 0);
-    boolean marked = options.isOn(MARK_COMPACTED);
-    if (bump > 0 && !marked) {
-      throw new ToolException("--bump-revision requires --mark-compacted", ToolException.ARGUMENTS);
-    }
-    if (bump == 0 && marked) {
+    long bump = options.number(BUMP, Restoration.RAISE);
+    if (options.isOn(MARK_COMPACTED) && bump == 0) {
       throw new ToolException(
           "--mark-compacted requires --bump-revision > 0", ToolException.ARGUMENTS);
     }

@@ -147,7 +147,7 @@ final class PostgresClusterIT {
       member.flags("--force-new-cluster=false", "--consensus=raft", "--postgres-url=");
       member.start();
 
-      restore(member, "snapshot", "restore", backUp(member));
+      restore(member, "snapshot", "restore", backUp(member), "--bump-revision=0");
       member.flags(flags(primary, primary.address()));
       assertThat(refusal(member)).contains("start once with --force-new-cluster");
       member.flags("--force-new-cluster");
@@ -262,6 +262,7 @@ final class PostgresClusterIT {
         "snapshot",
         "restore",
         backup,
+        "--bump-revision=0",
         "--name=" + member.name(),
         "--initial-cluster=" + alone,
         "--initial-advertise-peer-urls=" + member.peerUrl());

@@ -3,6 +3,7 @@ package io.cairn.endtoend.cluster;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.cairn.apiprotos.etcdserverpb.DefragmentRequest;
@@ -10,7 +11,6 @@ import io.cairn.apiprotos.etcdserverpb.HashKVRequest;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.consensuspostgres.jdbc.PostgresServer;
-import io.cairn.endtoend.Etcdctl;
 import io.cairn.endtoend.Eventually;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -128,19 +128,20 @@ final class RebuildIT {
       assertThat(leader.process().awaitEnd(Cluster.PATIENCE.toSeconds()).exitCode()).isNotZero();
       assertThat(hasLogged(leader, "already had 1 within an hour, so it stops")).isTrue();
 
-      operatorKeepsTheMarkedEngine(leader);
+      operatorKeepsTheMarkedEngine(cluster, leader);
     }
   }
 
-  private static void operatorKeepsTheMarkedEngine(ClusterMember member) throws Exception {
+  private static void operatorKeepsTheMarkedEngine(Cluster cluster, ClusterMember member)
+      throws Exception {
     Path mark = member.dataDir().resolve("member/engine-2.damaged");
     member.flags("--auto-repair=false");
     member.start();
     assertThat(hasLogged(member, "automatic repair is disabled")).isTrue();
     assertThat(mark).exists();
-    member.kill();
+    cluster.members().forEach(ClusterMember::kill);
 
-    member.flags("--force-new-cluster");
+    member.flags("--force-new-cluster", "--accept-data-loss");
     member.start();
     assertThat(mark).doesNotExist();
     assertThat(member.dataDir().resolve("member/CURRENT")).hasContent("engine-2");
@@ -169,7 +170,7 @@ final class RebuildIT {
           () ->
               members.stream()
                       .flatMap(member -> member.process().logLines().stream())
-                      .filter(line -> line.contains("no majority agrees, so no member is rebuilt"))
+                      .filter(line -> line.contains("no majority agrees, so no member serves keys"))
                       .count()
                   >= 3);
       // The alarm blocks writes, so the hashes are read directly.
@@ -188,12 +189,13 @@ final class RebuildIT {
 
   private static void operatorKeepsOneMember(Cluster cluster, ClusterMember kept) throws Exception {
     RangeRequest victim = RangeRequest.newBuilder().setKey(KEY).build();
-    var wanted = kept.client().kv().range(victim).getKvsList();
+    assertThatThrownBy(() -> kept.client().kv().range(victim)).hasMessageContaining("corrupt");
 
-    for (ClusterMember other : cluster.without(kept)) {
-      cluster.remove(other);
-    }
-    new Etcdctl(cluster.leader().endpoint()).ok("alarm", "disarm");
+    cluster.members().forEach(ClusterMember::kill);
+    kept.flags("--force-new-cluster");
+    kept.start();
+    var wanted = kept.client().kv().range(victim).getKvsList();
+    cluster.forget(cluster.without(kept));
     ClusterMember added = cluster.add(false);
     added.start();
 

@@ -69,7 +69,7 @@ final class RemediesIT {
       assertThat(refusal(member)).contains("remove the directory and restore again");
       member.wipe();
       ClusterMember.deleteTree(log);
-      restore(backup, member, "--wal-dir=" + log);
+      restore(backup, member, "--wal-dir=" + log, "--bump-revision=0");
       startAndCompare(cluster);
     }
   }
@@ -85,7 +85,7 @@ final class RemediesIT {
       cluster.forget(cluster.without(survivor));
       var _ = cluster.add(false);
       startAndCompare(cluster);
-      restoreWithABumpEndsOldRevisions(cluster, survivor);
+      eachRestoreEndsOldRevisions(cluster, survivor);
     }
   }
 
@@ -115,11 +115,10 @@ final class RemediesIT {
           .isDirectoryContaining("glob:**.wal");
 
       ClusterMember survivor = forceSurvivor(cluster);
-      survivor.kill();
-      for (ClusterMember lost : cluster.without(survivor)) {
-        lost.wipe();
-        ClusterMember.deleteTree(logOf(lost));
-      }
+      // One member has lost its disks, and one returns with them.
+      ClusterMember lost = cluster.without(survivor).getFirst();
+      lost.wipe();
+      ClusterMember.deleteTree(logOf(lost));
       startAndCompare(cluster);
     }
   }
@@ -133,12 +132,10 @@ final class RemediesIT {
     original.resume();
     startAndCompare(cluster);
 
-    assertThat(refusal(copy)).contains("unless the member runs elsewhere");
-    original.kill();
     copy.flags("--force-new-cluster");
-    copy.start();
-    Cluster.fill(copy, 10);
-    copy.kill();
+    assertThat(refusal(copy)).contains("needs no takeover");
+    copy.flags("--force-new-cluster=false");
+    assertThat(refusal(copy)).contains("unless the member runs elsewhere");
 
     startAndCompare(cluster);
   }
@@ -178,28 +175,40 @@ final class RemediesIT {
 
   private ClusterMember forceSurvivor(Cluster cluster) throws Exception {
     ClusterMember survivor = cluster.members().getFirst();
+    RangeResponse before = readAll(survivor);
     cluster.members().forEach(ClusterMember::kill);
     survivor.flags("--force-new-cluster");
     survivor.start();
-    survivor.flags("--force-new-cluster=false");
+    assertContinues(survivor, before);
+    expected = stateOf(survivor);
+    // The option is still set.
+    survivor.kill();
+    survivor.start();
     assertThat(stateOf(survivor)).isEqualTo(expected);
     return survivor;
   }
 
-  private void restoreWithABumpEndsOldRevisions(Cluster cluster, ClusterMember member)
-      throws Exception {
-    Etcdctl etcdctl = new Etcdctl(member.endpoint());
-    RangeResponse before = readAll(member);
+  private void eachRestoreEndsOldRevisions(Cluster cluster, ClusterMember member) throws Exception {
     Path backup = backUp(member);
-    cluster.members().forEach(ClusterMember::kill);
-    member.wipe();
+    for (int restores = 0; restores < 2; restores++) {
+      RangeResponse before = readAll(member);
+      cluster.members().forEach(ClusterMember::kill);
+      member.wipe();
 
-    restore(backup, member, "--bump-revision=1000000000", "--mark-compacted");
-    member.start();
+      restore(backup, member);
+      member.flags("--force-new-cluster=false");
+      member.start();
 
+      assertContinues(member, before);
+    }
+  }
+
+  /** Checks that the member has the former keys, and cancels a watcher of the former history. */
+  private static void assertContinues(ClusterMember member, RangeResponse before) throws Exception {
     assertThat(readAll(member).getKvsList()).isEqualTo(before.getKvsList());
     String lostRevision = "--rev=" + (before.getHeader().getRevision() + 5);
-    assertThat(etcdctl.run("", "watch", "key", lostRevision).output()).contains("compacted");
+    assertThat(new Etcdctl(member.endpoint()).run("", "watch", "key", lostRevision).output())
+        .contains("compacted");
   }
 
   private void fill(ClusterMember member) throws Exception {

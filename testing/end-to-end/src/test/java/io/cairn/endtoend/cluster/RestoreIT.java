@@ -133,6 +133,7 @@ final class RestoreIT {
               backup.toString(),
               "--data-dir=" + member.dataDir(),
               "--consensus=postgres",
+              "--bump-revision=0",
               "--backend=memory");
       member.flags("--backend=memory", "--force-new-cluster");
       member.start();
@@ -181,7 +182,8 @@ final class RestoreIT {
             "--initial-advertise-peer-urls",
             member.peerUrl(),
             "--backend",
-            backend);
+            backend,
+            "--bump-revision=0");
     assertThat(lines).anyMatch(line -> line.contains("\tadded member\t"));
   }
 

@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.cluster;
+
+import io.cairn.spi.consensus.ConfigurationChange;
+import io.cairn.spi.consensus.ForcibleConsensus.Position;
+import io.cairn.spi.consensus.ForcibleConsensus.StoredLog;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.store.Member;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The rules by which one member continues without a majority (decision 075). They are functions of
+ * its log, and of what its {@linkplain TakeoverInquiry peers say}.
+ */
+@OnLane("caller")
+public final class Takeover {
+  /** What a member without a leader tells its operator. */
+  public static final String ADVICE =
+      "If too many members are lost for good, start a remaining one with --force-new-cluster; see"
+          + " 'The majority is lost' in the manual";
+
+  private final long clusterId;
+  private final long self;
+  private final long attempt;
+  private final StoredLog log;
+
+  /** The last committed membership, and those that the later entries produce. */
+  private final List<Membership> memberships = new ArrayList<>();
+
+  /**
+   * Prepares the takeover of a member that has not started.
+   *
+   * @param attempt a random, nonzero number
+   */
+  public Takeover(long clusterId, long self, long attempt, MemberRegistry applied, StoredLog log) {
+    this.clusterId = clusterId;
+    this.self = self;
+    this.attempt = attempt;
+    this.log = log;
+    MemberRegistry registry = new MemberRegistry();
+    registry.replaceWith(applied);
+    log.committed().forEach(change -> replay(registry, change));
+    memberships.add(registry.membership());
+    log.uncommitted().forEach(change -> memberships.add(replay(registry, change)));
+  }
+
+  private static Membership replay(MemberRegistry registry, ConfigurationChange change) {
+    var _ = registry.apply(change, new ArrayList<>());
+    return registry.membership();
+  }
+
+  /** Whether this member is still one at the end of its log. */
+  public boolean isMember() {
+    return memberships.getLast().findMember(self).isPresent();
+  }
+
+  /** The members that the takeover removes. */
+  public List<Member> others() {
+    return memberships.getLast().members().stream().filter(each -> each.id() != self).toList();
+  }
+
+  /** The entries that leave this member alone, and demand a raise of the revision. */
+  public List<ConfigurationChange> changes() {
+    Member own = memberships.getLast().findMember(self).orElseThrow();
+    return Stream.of(
+            Stream.of(MemberChange.takeOver(own, removalOf(self))),
+            Stream.of(MemberChange.promote(self)).filter(_ -> own.learner()),
+            others().stream().map(other -> MemberChange.force(other.id(), removalOf(other.id()))))
+        .flatMap(changes -> changes)
+        .map(MemberChange::encode)
+        .toList();
+  }
+
+  private ForcedRemoval removalOf(long member) {
+    return new ForcedRemoval(log.incarnations().getOrDefault(member, 0L), log.end());
+  }
+
+  /** This member's own URLs are included, because its directory may be a copy. */
+  Stream<String> knownUrls() {
+    return memberships.stream()
+        .flatMap(each -> each.members().stream())
+        .flatMap(member -> member.peerUrls().stream());
+  }
+
+  ClusterDescription describe(boolean isDecided) {
+    return new ClusterDescription(clusterId, self, memberships.getLast(), JoinMode.MANUAL)
+        .with(new ClusterDescription.Standing(log.end(), isDecided, attempt));
+  }
+
+  /** Whether a response comes from another process with data of this cluster. */
+  boolean counts(ClusterDescription peer) {
+    return peer.clusterId() == clusterId
+        && attemptOf(peer) != attempt
+        && peer.membership()
+            .findMember(peer.memberId())
+            .filter(member -> !member.clientUrls().isEmpty())
+            .isPresent();
+  }
+
+  /** Whether a peer is being forced too, and has to give way. It may not know that yet. */
+  boolean outranks(ClusterDescription peer) {
+    return peer.standing()
+        .filter(other -> other.attempt() != 0 && !other.hasLeader())
+        .filter(other -> {
+          int order = log.end().compareTo(other.logEnd());
+          return order > 0 || (order == 0 && attempt < other.attempt());
+        })
+        .isPresent();
+  }
+
+  /** Returns why this member must not take over, given the last response of each peer. */
+  public Optional<String> findObjection(Collection<ClusterDescription> peers) {
+    Optional<String> leader =
+        peers.stream()
+            .filter(
+                peer -> peer.standing().map(ClusterDescription.Standing::hasLeader).orElse(true))
+            .map(peer ->
+                peer.standing().isPresent()
+                    ? "member %s has a leader, so the cluster needs no takeover"
+                        .formatted(shown(peer))
+                    : "member %s runs a release that cannot say whether it has a leader; stop it"
+                        .formatted(shown(peer)))
+            .findFirst();
+    return leader.or(() -> findMajority(peers)).or(() -> findBetter(peers));
+  }
+
+  private Optional<String> findMajority(Collection<ClusterDescription> peers) {
+    List<ClusterDescription> running = peers.stream().filter(peer -> attemptOf(peer) == 0).toList();
+    Membership last = memberships.getLast();
+    int present = countVoters(last, running);
+    return 2 * present > last.voters().size() && present > countVoters(last, List.of())
+        ? Optional.of(
+            "a majority of the voters is available with %s, so the cluster needs no takeover"
+                .formatted(running.stream().map(Takeover::shown).collect(Collectors.joining(", "))))
+        : Optional.empty();
+  }
+
+  private Optional<String> findBetter(Collection<ClusterDescription> peers) {
+    for (ClusterDescription peer : peers) {
+      Position end = peer.standing().orElseThrow().logEnd();
+      if (end.compareTo(log.end()) > 0) {
+        return Optional.of(
+            "member %s has a newer log (index %d against %d); force that member instead"
+                .formatted(shown(peer), end.index(), log.end().index()));
+      }
+      if (attemptOf(peer) != 0 && !outranks(peer)) {
+        return Optional.of("member %s is taking over".formatted(shown(peer)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Whether every majority has included this member or one of {@code peers}. */
+  public boolean losesNothing(Collection<ClusterDescription> peers) {
+    return memberships.stream()
+        .allMatch(each -> 2 * countVoters(each, peers) >= each.voters().size());
+  }
+
+  private int countVoters(Membership membership, Collection<ClusterDescription> peers) {
+    return (int)
+        membership.voters().stream()
+            .map(Member::id)
+            .filter(id -> id == self || peers.stream().anyMatch(peer -> peer.memberId() == id))
+            .count();
+  }
+
+  private static long attemptOf(ClusterDescription peer) {
+    return peer.standing().map(ClusterDescription.Standing::attempt).orElse(0L);
+  }
+
+  private static String shown(ClusterDescription peer) {
+    return JoinChecks.shown(peer.membership().findMember(peer.memberId()).orElseThrow());
+  }
+}
