@@ -17,6 +17,8 @@ import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.MaintenanceService;
 import io.cairn.spi.store.RangeRequest;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.StoreService;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
@@ -27,6 +29,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
@@ -304,7 +307,6 @@ public final class HealthEndpoints {
   }
 
   private static CompletionStage<@Nullable String> read(StoreService store, boolean serializable) {
-
     RangeRequest first =
         new RangeRequest(
             KeyRange.ALL,
@@ -319,9 +321,20 @@ public final class HealthEndpoints {
             0,
             0,
             0);
-    return passes(store.kv().range(Caller.LOCAL, first), _ -> null)
+    return store
+        .kv()
+        .range(Caller.LOCAL, first)
+        .<@Nullable String>handle((_, failure) ->
+            failure == null || isDisputed(failure) ? null : GatewayServices.textOf(failure))
         .thenApply(failure ->
             failure == null || serializable || store.isServing() ? failure : NOT_SERVING);
+  }
+
+  /** The check of the alarms reports this. A restart by a liveness probe would not help. */
+  private static boolean isDisputed(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return cause instanceof StoreException refusal
+        && refusal.reason() instanceof Reason.CorruptCluster;
   }
 
   private static <T> CompletionStage<@Nullable String> passes(

@@ -101,7 +101,8 @@ final class ReasonText {
       case Reason.CallCanceled() -> "the caller cancelled the request";
       case Reason.ProposalDropped() ->
           "leadership is being transferred, or the member has been removed";
-      case Reason.CorruptCluster() -> "the members' data differs, so the cluster refuses writes";
+      case Reason.CorruptCluster() ->
+          "the members' data differs, so the cluster refuses the request";
       case Reason.InvalidClientApiVersion() -> "the client's API version is not valid";
       case Reason.DowngradeVersionMalformed() -> "the version is malformed";
       case Reason.DowngradeVersionInvalid() ->

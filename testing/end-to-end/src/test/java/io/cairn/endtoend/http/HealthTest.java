@@ -65,6 +65,14 @@ final class HealthTest {
   }
 
   @Test
+  void memberWithDisputedDataIsAliveButNotReady() throws Exception {
+    server.post("/v3/maintenance/alarm", "{\"action\":\"ACTIVATE\",\"alarm\":\"CORRUPT\"}");
+
+    assertThat(server.get("/readyz").statusCode()).isEqualTo(503);
+    assertThat(server.get("/livez").statusCode()).isEqualTo(200);
+  }
+
+  @Test
   void repeatedFailureOfAProbeIsLoggedOnce() throws Exception {
     raise("CORRUPT");
     for (String path : List.of("/readyz", "/health", "/readyz", "/health")) {
