@@ -168,12 +168,11 @@ final class SharedLogReplication implements Replication {
             ? isWhole
             : found.boot() == 1 && Seed.isRestored(engine, found.clusterId()))) {
       // No client has used this state since its restore, which has decided about a raise.
-      MemberIdentity restored = rename(found.withIds(newClusterId(), found.memberId()));
       plugin.detach(disk, new Seen(stored.appliedIndex(), stored.revision()));
-      // The mark precedes the count of this start. Otherwise a crash would leave what looks like a
-      // used Raft directory.
+      // The mark precedes the new id and the count of this start. Otherwise a crash would leave
+      // what looks like a used Raft directory.
       marks.recordEngine(plugin.descriptor().name());
-      return restored;
+      return rename(found.withIds(newClusterId(), found.memberId()));
     }
     boolean hasData = durable && stored.appliedIndex() > 0;
     if (!isWhole || !hasData) {
