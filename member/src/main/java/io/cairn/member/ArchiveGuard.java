@@ -32,13 +32,13 @@ final class ArchiveGuard {
       timelines = Timeline.listNames(host.archive().map(ArchiveOptions::store).orElseThrow());
     } catch (IOException e) {
       throw new StartRefusal(
-          "no member has data, and the archive cannot be read to see whether it has any: %s. Check --archive-url. To begin empty, set --initial-require-empty-archive=false"
+          "this member has no data, and the archive cannot be read to see whether it has any: %s. Check --archive-url. To begin empty, set --initial-require-empty-archive=false"
               .formatted(e.getMessage()),
           e);
     }
     if (!timelines.isEmpty()) {
       throw new StartRefusal(
-          "no member has data, but the archive has the timelines %s; mount the members' volumes, start the members that have data, or restore the archive (in the chart, restore.from). To begin empty, use another archive, or set --initial-require-empty-archive=false"
+          "this member has no data and finds no cluster, but the archive has the timelines %s. If the data exists, mount the volumes, start the members that have it, or replace this member. Otherwise restore the archive (in the chart, restore.from). To begin empty, use another archive, or set --initial-require-empty-archive=false"
               .formatted(timelines));
     }
   }

@@ -277,7 +277,7 @@ final class RefusalsTest {
 
   @Test
   void corruptionRefusesAllWritesAndNoReads() {
-    world.raise(new Alarm(0, Alarm.Kind.CORRUPT));
+    world.raise(new Alarm(KernelWorld.MEMBER, Alarm.Kind.CORRUPT));
     Reason corrupt = new Reason.CorruptCluster();
 
     assertThat(world.refused(kv.put(CALLER, PUT))).isEqualTo(corrupt);

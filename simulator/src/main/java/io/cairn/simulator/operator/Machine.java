@@ -150,6 +150,12 @@ final class Machine implements SimulatedServer.Owner {
             .anyMatch(voter -> voter.name().isEmpty() && voter.peerUrls().contains(peerUrl));
   }
 
+  boolean lists(String peerUrl) {
+    return kernel != null
+        && kernel.members().membership().members().stream()
+            .anyMatch(member -> member.peerUrls().contains(peerUrl));
+  }
+
   long founderId() {
     return Naming.LITERAL.founderId(List.of(url), TOKEN);
   }

@@ -27,9 +27,9 @@ final class Remedies {
           new Advice("add this member again", this::replace),
           new Advice("Start this member without the option", this::dropForceOption),
           new Advice("or omit the option", this::dropForceOption),
-          new Advice("start the members that have data", Machine::start),
+          new Advice("or replace this member", this::retryOrReplace),
           new Advice("has been copied; start with an empty data directory", this::replace),
-          new Advice("error validating peerURLs", Machine::start),
+          new Advice("error validating peerURLs", this::startWithCurrentMembers),
           new Advice("cannot fetch cluster info", Machine::start),
           new Advice("Restart the member with the key", this::supplyKey));
 
@@ -68,6 +68,24 @@ final class Remedies {
 
   void dropForceOption(Machine machine) {
     machine.flags.remove(Flag.FORCE_NEW_CLUSTER);
+    machine.start();
+  }
+
+  private void retryOrReplace(Machine machine) {
+    if (site.others(machine).stream().allMatch(Machine::isServing)) {
+      replace(machine);
+    } else {
+      machine.start();
+    }
+  }
+
+  /** Another member may have been added since this one's options were written. */
+  private void startWithCurrentMembers(Machine machine) {
+    Machine asked = site.pick(site.machines);
+    if (asked.lists(machine.url)) {
+      machine.initialCluster =
+          site.machines.stream().filter(each -> asked.lists(each.url)).toList();
+    }
     machine.start();
   }
 
@@ -127,6 +145,8 @@ final class Remedies {
                     .isPresent()
                 || findAt(url).isPresent());
     machine.url = url;
+    // An option that was left set acts again at another address, and is refused.
+    machine.isSuspect |= machine.flags.contains(Flag.FORCE_NEW_CLUSTER);
     machine.start();
     awaitServing(site.machines);
   }
