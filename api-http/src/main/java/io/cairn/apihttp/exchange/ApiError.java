@@ -47,7 +47,7 @@ public record ApiError(Status.Code code, String message) {
       new ApiError(
           Status.Code.PERMISSION_DENIED,
           "cairn: the request comes from a different origin; add the origin to --cors to"
-              + " allow it");
+              + " allow it, or let a proxy pass on the header Host with its port");
 
   static final ApiError INTERNAL =
       new ApiError(Status.Code.INTERNAL, "cairn: internal error; the member's log has the details");

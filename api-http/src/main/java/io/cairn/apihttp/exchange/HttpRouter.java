@@ -39,6 +39,8 @@ public final class HttpRouter {
     @Nullable Endpoint find(QueryStringDecoder uri);
   }
 
+  private static final Pattern CONSOLE_SCRIPT = Pattern.compile("/console/[\\w-]+\\.js");
+
   /** The policy for allowed origins and hosts; null if there are no restrictions. */
   private final @Nullable OriginPolicy origins;
 
@@ -78,7 +80,8 @@ public final class HttpRouter {
         response.send(HttpResponseStatus.OK, "", "");
         return Exchange.IGNORES_BODY;
       }
-      if (!origins.allowsOrigin(request)) {
+      // Behind a proxy that hides its origin, the console must load in order to show the refusal.
+      if (!origins.allowsOrigin(request) && !CONSOLE_SCRIPT.matcher(uri.rawPath()).matches()) {
         ApiError.FOREIGN_ORIGIN.send(response);
         return Exchange.IGNORES_BODY;
       }
@@ -139,7 +142,8 @@ public final class HttpRouter {
     response.sendError(
         HttpResponseStatus.MISDIRECTED_REQUEST,
         "cairn: this member does not serve the requested host. To allow it, start the member with\n"
-            + "--host-whitelist \"%s\"".formatted(host),
+            + "--host-whitelist \"%s\"\n".formatted(host)
+            + "Add all other names that HTTP clients and probes use, separated by commas.",
         EmptyHttpHeaders.INSTANCE);
   }
 }

@@ -49,6 +49,7 @@ final class OriginsTest {
             .doesNotContainIgnoringCase("Allow-Origin");
       }
 
+      assertThat(send(server, "GET /console/console.js", OTHER)).startsWith("HTTP/1.1 200 ");
       assertThat(send(server, FORM, "")).startsWith("HTTP/1.1 200 ");
       assertThat(send(server, "GET /kv/a", ""))
           .contains("Cross-Origin-Resource-Policy: same-origin");
