@@ -30,6 +30,8 @@ record Plan(List<Successor> members) {
   /** Names become file names, shell words and values in files of variables. */
   private static final Pattern PLAIN_NAME = Pattern.compile("\\w[\\w.@-]*");
 
+  private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[\\d.]+|\\[::1]");
+
   record Successor(String name, Endpoint client, Endpoint peer) {}
 
   /** Looks up the address of a host name. */
@@ -81,7 +83,9 @@ record Plan(List<Successor> members) {
       }
       Endpoint client = to.get(position);
       Endpoint former = Endpoint.parse(voter.peerUrls().getFirst(), false);
-      String host = near.contains(client) ? former.host() : client.host();
+      // The only member of a source often has etcd's default, which other machines cannot reach.
+      boolean isLocal = to.size() > voters.size() && LOOPBACK.matcher(former.host()).matches();
+      String host = near.contains(client) && !isLocal ? former.host() : client.host();
       successors.add(
           new Successor(voter.name(), client, reservePeer(client, host, former.isSecure(), used)));
     }

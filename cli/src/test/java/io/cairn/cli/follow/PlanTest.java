@@ -42,6 +42,17 @@ final class PlanTest {
   }
 
   @Test
+  void memberThatGetsPeersLeavesItsLoopbackAddress() throws Exception {
+    var only =
+        new Member(1, "a", List.of("http://localhost:2380"), List.of("http://a:2379"), false);
+    var to = List.of(Endpoint.parse("a:12379", false), Endpoint.parse("b:12379", false));
+
+    assertThat(Plan.of(new Census("source", List.of(only), List.of()), FROM, to).members())
+        .map(member -> member.peer().toString())
+        .containsExactly("http://a:12380", "http://b:12380");
+  }
+
+  @Test
   void tooFewUrlsAreRefused() {
     assertThatThrownBy(() -> peers("a:12379")).hasMessageContaining("[a, b]");
   }
