@@ -36,6 +36,10 @@ final class SqlErrors {
             ? "; set sslrootcert in --postgres-url to the server's CA, or sslmode=disable to"
                 + " connect without TLS"
             : "")
+        + (text.contains("hostnameverifier")
+            ? "; use a host name of the server's certificate in --postgres-url, or"
+                + " sslmode=verify-ca"
+            : "")
         + advice(Objects.requireNonNullElse(error.getSQLState(), ""));
   }
 

@@ -51,7 +51,7 @@ final class JournalRaces {
   @RaceTest
   void everythingThatTheInboxAdmitsReachesTheLane(Threads threads) {
     Lane lane = threads.lane("journal");
-    List<PendingProposal> proposals = new ArrayList<>();
+    FairQueue proposals = new FairQueue();
     List<Inbox.Read> reads = new ArrayList<>();
     Inbox[] inbox = new Inbox[1];
     int proposalsMax = 2;
@@ -69,7 +69,10 @@ final class JournalRaces {
         () -> inbox[0].offer(new Inbox.Read(new CompletableFuture<>(), 0)));
     awaitIdle();
 
-    assertThat(proposals).hasSize(proposalsMax);
+    for (int i = 0; i < proposalsMax; i++) {
+      var _ = proposals.remove();
+    }
+    assertThat(proposals.peek()).isNull();
     assertThat(reads).hasSize(1);
   }
 }
