@@ -34,6 +34,7 @@ final class AbandonableEngine implements ForwardingEngine {
   private final EventQueue queue;
   private final Set<View> views = new LinkedHashSet<>();
   private boolean closed;
+  private boolean isAbandoned;
 
   /**
    * The cached size of the engine. Each commit resets this field to null, and the size is
@@ -49,6 +50,7 @@ final class AbandonableEngine implements ForwardingEngine {
 
   /** Closes everything that is still open. */
   void abandon() {
+    isAbandoned = true;
     List.copyOf(views).forEach(View::abandon);
     close();
   }
@@ -95,8 +97,11 @@ final class AbandonableEngine implements ForwardingEngine {
 
   @Override
   public void barrier() {
-    engine.barrier();
-    queue.elapse(BARRIER_NANOS);
+    // The simulator closes the parts of a dead process, which must make nothing durable.
+    if (!isAbandoned) {
+      engine.barrier();
+      queue.elapse(BARRIER_NANOS);
+    }
   }
 
   @Override
