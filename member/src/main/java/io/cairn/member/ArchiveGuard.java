@@ -38,7 +38,7 @@ final class ArchiveGuard {
     }
     if (!timelines.isEmpty()) {
       throw new StartRefusal(
-          "this member has no data and finds no cluster, but the archive has the timelines %s. If the data exists, mount the volumes, start the members that have it, or replace this member. Otherwise restore the archive (in the chart, restore.from). To begin empty, use another archive, or set --initial-require-empty-archive=false"
+          "this member has no data and finds no cluster, but the archive has the timelines %s. If the data exists, mount the volumes, start the members that have it, or replace this member. Otherwise remove this data directory, and restore the archive (in the chart, set restore.from). To begin empty, use another archive, or set --initial-require-empty-archive=false"
               .formatted(timelines));
     }
   }

@@ -65,7 +65,13 @@ final class ForcedStart {
                 state.appliedTerm(),
                 kernel.members().membership().configuration()));
     var takeover =
-        new Takeover(self.clusterId(), self.memberId(), rng.next() | 1, kernel.members(), stored);
+        new Takeover(
+            self.clusterId(),
+            self.memberId(),
+            rng.next() | 1,
+            rejoin.joinEnvironment().time().wallMillis(),
+            kernel.members(),
+            stored);
     if (!takeover.isMember()) {
       throw new StartRefusal(
           "--force-new-cluster needs a member of the cluster, but this one's log does not list it;"

@@ -421,6 +421,11 @@ public final class MemberRun implements AutoCloseable {
     return repair.repairsAtNextStart(failure);
   }
 
+  /** Whether this member has to stop with writes that its cluster lacks. */
+  public boolean isForked() {
+    return departed.getNow(Departure.REMOVED) == Departure.FORKED;
+  }
+
   /**
    * Completes when this member has been removed from its cluster and has to stop. Call this once.
    */

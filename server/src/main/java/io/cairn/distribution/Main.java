@@ -179,7 +179,7 @@ public final class Main {
       }
       var _ = CompletableFuture.anyOf(signal.received(), server.departed()).join();
       boolean departed = !signal.received().isDone();
-      if (departed) {
+      if (departed && !server.isForked()) {
         log.error(
             "server error",
             field("error", "the member has been permanently removed from the cluster"));
@@ -191,7 +191,7 @@ public final class Main {
       if (!departed) {
         signal.raise();
       }
-      return 0;
+      return server.isForked() ? 1 : 0;
     } catch (StartException e) {
       return 1; // The server has logged the cause.
     } catch (Exception | LinkageError e) {

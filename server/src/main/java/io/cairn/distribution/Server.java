@@ -68,6 +68,8 @@ public final class Server {
   private final StartedParts started;
   private final EventLog log;
   private final CompletableFuture<Void> departed = new CompletableFuture<>();
+  // Written before departed completes.
+  private volatile boolean isForked;
 
   private Optional<MemberRun> member = Optional.empty();
   private Runnable whenOpened = () -> {};
@@ -211,6 +213,11 @@ public final class Server {
     return departed;
   }
 
+  /** Whether the member has departed with writes that its cluster lacks. */
+  boolean isForked() {
+    return isForked;
+  }
+
   /** Assembles the member and binds the addresses. */
   private MemberRun prepare(CompletableFuture<?> stopRequested) throws StartException, IOException {
     FileDescriptorBudget descriptors = FileDescriptorBudget.ofThisProcess();
@@ -246,7 +253,7 @@ public final class Server {
     started.add("consensus and state machine", run::stop);
     started.add("archiver", () -> stopArchiver(run));
     exit.reportTo(run);
-    StoreFutures.relay(run.departed(), departed);
+    StoreFutures.relay(run.departed().thenRun(() -> isForked = run.isForked()), departed);
     return run;
   }
 

@@ -198,6 +198,9 @@ public final class MemberRegistry {
     ForcedRemoval forced = change.forced();
     if (forced != null) {
       demandRaise(batch);
+      if (!membership.isRemoved(forced.takeover())) {
+        markRemoved(forced.takeover(), forced, batch);
+      }
     }
     switch (change.kind()) {
       case ADD_VOTER, ADD_LEARNER -> store(change.member(), batch);
@@ -206,17 +209,21 @@ public final class MemberRegistry {
       case REMOVE -> {
         batch.add(new Mutation.Delete(Tables.MEMBERS, key(MEMBER, id)));
         batch.add(new Mutation.Delete(Tables.MEMBERS, key(ANNOUNCED, id)));
-        Bytes record = forced == null ? Bytes.EMPTY : forced.encode();
-        batch.add(new Mutation.Put(Tables.MEMBERS, key(REMOVED, id), record));
-        if (forced != null) {
-          Map<Long, ForcedRemoval> next = new TreeMap<>(forcedRemovals);
-          next.put(id, forced);
-          forcedRemovals = next;
-        }
-        replaceWith(membership.withRemoved(id));
+        markRemoved(id, forced, batch);
       }
     }
     return null;
+  }
+
+  private void markRemoved(long id, @Nullable ForcedRemoval forced, List<Mutation> batch) {
+    Bytes record = forced == null ? Bytes.EMPTY : forced.encode();
+    batch.add(new Mutation.Put(Tables.MEMBERS, key(REMOVED, id), record));
+    if (forced != null) {
+      Map<Long, ForcedRemoval> next = new TreeMap<>(forcedRemovals);
+      next.put(id, forced);
+      forcedRemovals = next;
+    }
+    replaceWith(membership.withRemoved(id));
   }
 
   /**

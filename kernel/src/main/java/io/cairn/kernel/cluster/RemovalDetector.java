@@ -14,6 +14,7 @@ import io.cairn.spi.store.Member;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Detects that this member has been removed from its cluster. Normally the member applies its own
@@ -21,7 +22,8 @@ import java.util.function.Predicate;
  * connections. Such a member asks the peers whether it still belongs to the cluster.
  *
  * <p>The members that a {@link Takeover} has removed may be a majority, and elect a leader. So
- * every member also asks the peers that are not connected, and does so once before it serves.
+ * every member also asks the peers that are not connected, and does so once before it serves. It
+ * asks at the addresses of those removed members too, because one may have taken over as well.
  *
  * <p>A member with a shared log always finds its removal in the log. It asks no peer, because the
  * peer might use a copy of that log.
@@ -207,12 +209,30 @@ public final class RemovalDetector implements MemberRegistry.Listener {
                 .filter(member -> member.id() != options.memberId() && whom.test(member))
                 .flatMap(member -> member.peerUrls().stream())
                 .toList();
-    return Survey.of(network, urls, askAfterNanos, peer -> judge(peer, trustsIds));
+    Stream<String> former =
+        members.forcedRemovals().values().stream()
+            .map(ForcedRemoval::peerUrl)
+            .filter(url -> known.members().stream().noneMatch(own -> own.peerUrls().contains(url)));
+    return Survey.of(
+        network,
+        Stream.concat(urls.stream(), former).distinct().toList(),
+        askAfterNanos,
+        peer -> judge(peer, trustsIds));
   }
 
   private void judge(ClusterDescription peer, boolean trustsIds) {
-    if (peer.clusterId() != options.clusterId()
-        || !peer.membership().isRemoved(options.memberId())) {
+    if (peer.clusterId() != options.clusterId()) {
+      return;
+    }
+    long takeover = ForcedRemoval.findLatest(members.forcedRemovals());
+    if (takeover != 0 && !peer.membership().isRemoved(takeover)) {
+      // The peer's history lacks this one's takeover. The later one is the operator's last choice.
+      if (ForcedRemoval.findLatest(peer.forcedRemovals()) > takeover) {
+        departed.complete(Departure.FORKED);
+      }
+      return;
+    }
+    if (!peer.membership().isRemoved(options.memberId())) {
       return;
     }
     ForcedRemoval forced = peer.forcedRemovals().get(options.memberId());

@@ -21,12 +21,14 @@ import java.util.stream.Stream;
 public final class Takeover {
   /** What a member without a leader tells its operator. */
   public static final String ADVICE =
-      "If too many members are lost for good, start a remaining one with --force-new-cluster; see"
-          + " 'The majority is lost' in the manual";
+      "If too many members are lost for good, start a remaining one with --force-new-cluster; if it"
+          + " has that option already, first start it without. See 'The majority is lost' in the"
+          + " manual";
 
   private final long clusterId;
   private final long self;
   private final long attempt;
+  private final long number;
   private final StoredLog log;
 
   /** The last committed membership, and those that the later entries produce. */
@@ -37,7 +39,13 @@ public final class Takeover {
    *
    * @param attempt a random, nonzero number
    */
-  public Takeover(long clusterId, long self, long attempt, MemberRegistry applied, StoredLog log) {
+  public Takeover(
+      long clusterId,
+      long self,
+      long attempt,
+      long wallMillis,
+      MemberRegistry applied,
+      StoredLog log) {
     this.clusterId = clusterId;
     this.self = self;
     this.attempt = attempt;
@@ -47,6 +55,10 @@ public final class Takeover {
     log.committed().forEach(change -> replay(registry, change));
     memberships.add(registry.membership());
     log.uncommitted().forEach(change -> memberships.add(replay(registry, change)));
+    // The random part tells apart two takeovers of the same millisecond.
+    this.number =
+        Math.max(ForcedRemoval.findLatest(registry.forcedRemovals()) + 1, wallMillis * 1000)
+            + Math.floorMod(attempt, 1000);
   }
 
   private static Membership replay(MemberRegistry registry, ConfigurationChange change) {
@@ -68,16 +80,20 @@ public final class Takeover {
   public List<ConfigurationChange> changes() {
     Member own = memberships.getLast().findMember(self).orElseThrow();
     return Stream.of(
-            Stream.of(MemberChange.takeOver(own, removalOf(self))),
+            Stream.of(MemberChange.takeOver(own, removalOf(own))),
             Stream.of(MemberChange.promote(self)).filter(_ -> own.learner()),
-            others().stream().map(other -> MemberChange.force(other.id(), removalOf(other.id()))))
+            others().stream().map(other -> MemberChange.force(other.id(), removalOf(other))))
         .flatMap(changes -> changes)
         .map(MemberChange::encode)
         .toList();
   }
 
-  private ForcedRemoval removalOf(long member) {
-    return new ForcedRemoval(log.incarnations().getOrDefault(member, 0L), log.end());
+  private ForcedRemoval removalOf(Member member) {
+    return new ForcedRemoval(
+        log.incarnations().getOrDefault(member.id(), 0L),
+        log.end(),
+        number,
+        member.peerUrls().getFirst());
   }
 
   /** This member's own URLs are included, because its directory may be a copy. */

@@ -279,7 +279,7 @@ public final class MemberDirectory {
       throw new IllegalStateException(
           ("the data directory '%s' was written by etcd; Cairn cannot open it. Take a "
                   + "backup of it with 'etcdctl snapshot save' and restore that with 'cairnutl "
-                  + "snapshot restore'")
+                  + "snapshot restore --bump-revision 0'")
               .formatted(shownPath));
     }
     if (content.contains(NewDirectory.RESTORING)) {

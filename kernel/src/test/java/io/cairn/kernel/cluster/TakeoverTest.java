@@ -32,7 +32,7 @@ final class TakeoverTest {
       start(id, false);
     }
     var log = new StoredLog(END, List.of(), List.of(uncommitted), Map.of(2L, 22L), false);
-    return new Takeover(CLUSTER, 1, ATTEMPT, registry, log);
+    return new Takeover(CLUSTER, 1, ATTEMPT, 5, registry, log);
   }
 
   private ClusterDescription silent(long id) {
@@ -98,7 +98,15 @@ final class TakeoverTest {
 
     assertThat(registry.membership().configuration().voters()).containsExactly(1L);
     assertThat(registry.awaitsRaise()).isTrue();
-    assertThat(registry.forcedRemovals()).isEqualTo(Map.of(2L, new ForcedRemoval(22, END)));
+    assertThat(registry.forcedRemovals())
+        .hasSize(2)
+        .hasEntrySatisfying(
+            2L,
+            record -> {
+              assertThat(record.incarnation()).isEqualTo(22);
+              assertThat(record.kept()).isEqualTo(END);
+              assertThat(ForcedRemoval.decode(record.encode())).isEqualTo(record);
+            });
   }
 
   @Test

@@ -115,6 +115,7 @@ final class Remedies {
                   || site.machines.stream().anyMatch(other -> other.expects(machine.url)));
     }
     machine.mountEmpty();
+    machine.flags.remove(Flag.FORCE_NEW_CLUSTER);
     machine.flags.add(Flag.EXISTING);
     machine.start();
   }

@@ -33,6 +33,10 @@ final class Takeovers {
    */
   void loseSide() {
     List<Machine> order = shuffled();
+    if (site.oneIn(4)) {
+      forceTwice(order);
+      return;
+    }
     List<Machine> survivors = order.subList(0, order.size() / 2);
     List<Machine> lost = order.subList(survivors.size(), order.size());
     order.forEach(each -> each.isSuspect = true);
@@ -53,13 +57,16 @@ final class Takeovers {
       site.queue.after(returnMillis * Site.MILLI, "return", () -> lost.forEach(Machine::start));
     }
 
-    Machine winner = takeOver(survivors, returnsEarly);
+    List<Machine> chosen = site.oneIn(2) ? survivors : List.of(survivors.getFirst());
+    Machine winner = takeOver(chosen, survivors, returnsEarly);
     if (winner == null) {
       site.reached.count("takeovers made needless");
       site.ledger.resume();
     } else {
       boolean isWhole = winner.hasSaid("No acknowledged write is lost");
-      if (!returnsEarly && isWhole != (survivors.size() == lost.size())) {
+      // A survivor that is restarting does not respond, so the winner cannot count on its log.
+      boolean isJudgeable = !returnsEarly && (isWhole || chosen.size() == 1);
+      if (isJudgeable && isWhole != (survivors.size() == lost.size())) {
         site.fail("V1", winner + " misjudges the loss: " + winner.describe());
       }
       site.reached.count(isWhole ? "takeovers without loss" : "takeovers with loss");
@@ -80,14 +87,40 @@ final class Takeovers {
     site.pass(returnMillis + 3_000);
   }
 
+  /** One member takes over and is lost. Another takes over, and then the first one returns. */
+  private void forceTwice(List<Machine> order) {
+    Machine first = order.get(0);
+    Machine second = order.get(1);
+    order.forEach(each -> each.isSuspect = true);
+    order.forEach(Machine::renewForceOption);
+    remedies.awaitServing(order);
+    site.ledger.suspend();
+    site.pass(2L * site.knobs.requestMillis());
+    for (Machine forced : List.of(first, second)) {
+      order.forEach(Machine::kill);
+      forced.flags.add(Flag.FORCE_NEW_CLUSTER);
+      forced.start();
+      site.await("the takeover of " + forced, forced::isServing);
+      site.pass(1_000);
+    }
+    first.start();
+    site.await("the return of " + first, () -> first.isServing() || first.hasGivenUp());
+    if (first.isServing()) {
+      site.fail("V7", first + " serves, although " + second + " has taken over later");
+    }
+    site.reached.count("takeovers that a later one ends");
+    site.ledger.continueAt(second, 0);
+    order.subList(2, order.size()).forEach(Machine::start);
+  }
+
   private boolean allServe(Machine winner) {
     return winner.kernel().members().membership().voters().size() == site.machines.size()
         && site.machines.stream().allMatch(Machine::isServing);
   }
 
-  /** Forces the first survivor, or all at once, and follows refusals. Returns the one that won. */
-  private @Nullable Machine takeOver(List<Machine> survivors, boolean mayBeNeedless) {
-    List<Machine> chosen = site.oneIn(2) ? survivors : List.of(survivors.getFirst());
+  /** Forces the chosen survivors at once, and follows refusals. Returns the one that won. */
+  private @Nullable Machine takeOver(
+      List<Machine> chosen, List<Machine> survivors, boolean mayBeNeedless) {
     for (List<Machine> forced : List.of(chosen, List.of(survivors.getLast()))) {
       forced.forEach(Machine::renewForceOption);
       for (Machine machine : forced) {
