@@ -292,7 +292,8 @@ final class MissingFilesTest {
     Cairnutl tool =
         new Cairnutl(parts, new RestoredFounding(parts), new Terminal(terminal, terminal));
     Stream<String> command =
-        Stream.of("snapshot", "restore", file.toString(), "--backend=" + backend);
+        Stream.of(
+            "snapshot", "restore", file.toString(), "--bump-revision=0", "--backend=" + backend);
     int status = tool.run(Stream.concat(command, origin.stream()).toList());
     assertThat(status).as(output.toString(StandardCharsets.UTF_8)).isZero();
   }

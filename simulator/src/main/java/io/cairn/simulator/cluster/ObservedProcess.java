@@ -44,7 +44,8 @@ final class ObservedProcess implements SimulatedServer.Owner, Naming {
     SimulatedServer.Options options =
         new SimulatedServer.Options(
             member.rejoin().initialCluster(),
-            MemberSettings.Start.ORDINARY,
+            // The object store may fail at the first start, and no operator would repeat that.
+            new MemberSettings.Start(false, false, false, false, /* requiresEmptyArchive= */ false),
             new MemberSettings.Upkeep(
                 true, cluster.rejoins().isEnabled(), true, cluster.scrubNanos()),
             new KernelOptions.Comparisons(
