@@ -105,14 +105,12 @@ final class SlowLinks {
   /**
    * A load of <i>k</i> times the bandwidth needs <i>k</i> / (<i>k</i> − 1) timeouts for each
    * timeout of delay. The leader's own writes do not pass its downlink, so <i>k</i> can be below 2.
-   * The followers' delays differ by up to one large write, and the smaller one decides.
    */
   private int timeToReplace(Fault.Slow slow) {
     int count = members().size();
     int passing = slow.overload() * (slow.trouble() == Trouble.DOWNLINK ? count - 1 : count);
-    int delay = LATE + 1;
     return REPLACED
-        + Math.max(0, Math.ceilDiv(delay * passing, Math.max(1, passing - count)) - 2 * delay);
+        + Math.max(0, Math.ceilDiv(LATE * passing, Math.max(1, passing - count)) - 2 * LATE);
   }
 
   private void apply(Fault.Slow slow, SimulatedMember leader, SimulatedMember victim) {
