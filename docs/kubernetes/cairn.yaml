@@ -160,7 +160,7 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
-            # An operator annotates the survivor of a lost majority. The annotation goes with the pod.
+            # An operator annotates the survivor of a lost majority. The annotation goes with the pod, so no later start is forced.
             - name: ETCD_FORCE_NEW_CLUSTER
               valueFrom:
                 fieldRef:

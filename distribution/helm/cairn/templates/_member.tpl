@@ -90,11 +90,16 @@ containers:
           fieldRef:
             fieldPath: metadata.namespace
       {{- if eq .Values.consensus "raft" }}
-      # An operator annotates the survivor of a lost majority. The annotation goes with the pod.
+      # An operator annotates the survivor of a lost majority. The annotation goes with the pod, so no later start is forced.
       - name: ETCD_FORCE_NEW_CLUSTER
         valueFrom:
           fieldRef:
             fieldPath: metadata.annotations['cairn.io/force-new-cluster']
+      {{- /* A member refuses this guard without --auto-rejoin. */}}
+      {{- if and (or .Values.archive.url .Values.archive.claim) (not (regexMatch "(?i)-auto-rejoin=[0f]" (join " " .Values.extraArgs))) }}
+      - name: ETCD_INITIAL_REQUIRE_EMPTY_ARCHIVE
+        value: "true"
+      {{- end }}
       {{- end }}
       {{- with include "cairn.memoryBudget" . }}
       - name: ETCD_MEMORY_BUDGET

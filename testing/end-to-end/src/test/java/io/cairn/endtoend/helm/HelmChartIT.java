@@ -139,6 +139,14 @@ final class HelmChartIT {
   }
 
   @Test
+  void membersThatDoNotRejoinGetNoOptionThatNeedsIt() throws Exception {
+    assertThat(
+            helm.run(
+                "template", Helm.CHART, "--set=archive.claim=a,extraArgs={--auto-rejoin=false}"))
+        .doesNotContain("REQUIRE_EMPTY_ARCHIVE");
+  }
+
+  @Test
   void storesOfAParentChartShareNoNameSchemaOrArchive(@TempDir Path parent) throws Exception {
     helm.run("package", Helm.CHART, "--destination=" + parent.resolve("charts"));
     Files.writeString(
