@@ -140,9 +140,11 @@ class Cluster:
             "listen-peer-urls": self.url(m, PEER_PORT), "initial-advertise-peer-urls": self.url(m, PEER_PORT),
             "initial-cluster": ",".join(f"m{i}={self.url(i, PEER_PORT)}" for i in self.members)}
         for side in ("", "peer-"):
-            options |= {side + "cert-file": tool("all.pem"), side + "key-file": tool("all.key")}
-        # Cairn refuses to demand certificates of clients beside a plain port that other hosts reach.
-        options |= {"peer-trusted-ca-file": tool("ca.pem"), "peer-client-cert-auth": "true"}
+            options |= {side + "cert-file": tool("all.pem"), side + "key-file": tool("all.key"),
+                        side + "trusted-ca-file": tool("ca.pem"), side + "client-cert-auth": "true"}
+        if self.programs[m].endswith("cairn"):
+            # Beside client certificates, Cairn accepts a plain port only if that port also serves TLS.
+            options["listen-client-urls"] += f",https://{self.ip(m)}:{PLAIN_PORT}"
         disk = [tool("holdsync"), "all" if self.all_io else "syncs", f"{self.directory}/delay{m}"]
         self.processes[m] = self.spawn(f"m{m}", *self.enter(m), *disk, self.programs[m], *(f"--{k}={v}" for k, v in options.items()))
 
