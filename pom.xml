@@ -22,7 +22,7 @@
 
   <!-- Dependencies come before the modules that use them. tidy checks all modules, so it is last. -->
   <modules>
-    <module>support/bom</module>
+    <module>packaging/bom</module>
     <module>support/compiler</module>
     <module>spi</module>
     <module>testing/virtual-time</module>
@@ -37,13 +37,13 @@
     <module>support/certificates</module>
     <module>client</module>
     <module>support/environment</module>
-    <module>kernel</module>
-    <module>restore</module>
-    <module>archive</module>
-    <module>member</module>
+    <module>core/kernel</module>
+    <module>core/restore</module>
+    <module>core/archive</module>
+    <module>core/member</module>
     <module>consensus-postgres</module>
     <module>consensus-raft</module>
-    <module>simulator</module>
+    <module>testing/simulator</module>
     <module>support/grpc-tls</module>
     <module>support/http2</module>
     <module>support/api-protos</module>
@@ -51,9 +51,9 @@
     <module>network-grpc</module>
     <module>api-http</module>
     <module>tls</module>
-    <module>support/operations</module>
-    <module>cli</module>
-    <module>server</module>
+    <module>core/operations</module>
+    <module>core/cli</module>
+    <module>core/server</module>
     <module>packaging/training</module>
     <module>packaging/maven-plugin</module>
     <module>benchmarks</module>

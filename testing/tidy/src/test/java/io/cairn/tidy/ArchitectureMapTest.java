@@ -27,7 +27,7 @@ final class ArchitectureMapTest {
   /** The modules in a server's process. */
   private static final Pattern SERVED =
       Pattern.compile(
-          "(support/)?(api|archive|auth|backend|consensus|distribution|environment|grpc|http2|kernel"
+          "(support/|core/)?(api|archive|auth|backend|consensus|distribution|environment|grpc|http2|kernel"
               + "|interceptor|member|network|operations|restore|server|spi|tls)[^/]*/src/main/java/.*");
 
   private static final Pattern LOCK =

@@ -35,6 +35,7 @@ final class CodeRules {
     "..io.cairn.consensuspostgres.jdbc..",
     "..io.cairn.networkgrpc..",
     "..io.cairn.distribution..",
+    "..io.cairn.server..",
     "..io.cairn.endtoend..",
     "..io.cairn.environment..",
     "..io.cairn.grpctls..",
@@ -61,6 +62,7 @@ final class CodeRules {
     "..io.cairn.compiler..",
     "..io.cairn.conformancetests.runner..",
     "..io.cairn.distribution..",
+    "..io.cairn.server..",
     "..io.cairn.simulator.command..",
     "..io.cairn.training..",
   };

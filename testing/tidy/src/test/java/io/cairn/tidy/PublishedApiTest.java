@@ -54,7 +54,7 @@ final class PublishedApiTest {
   void classesThatTheManualTheExamplesAndNewProjectsUseArePublished() {
     Stream<MatchResult> manual = matches(JAVA_BLOCK, tree.filesEndingIn(".md"));
     Stream<MatchResult> examples =
-        Stream.of("examples", "cli/src/main/resources/io/cairn/cli/templates")
+        Stream.of("examples", "core/cli/src/main/resources/io/cairn/cli/templates")
             .flatMap(projects ->
                 matches(
                     IMPORT, new SourceTree(tree.root().resolve(projects)).filesEndingIn(".java")));

@@ -2,10 +2,10 @@
 package io.cairn.endtoend.archive;
 
 import io.cairn.archives3.S3ArchivePlugin;
-import io.cairn.distribution.config.Configuration;
 import io.cairn.environment.FreePorts;
 import io.cairn.environment.JsonEventLog;
 import io.cairn.environment.ThreadLanes;
+import io.cairn.server.config.Configuration;
 import io.cairn.spi.archive.ObjectStore;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.plugin.PluginContext;

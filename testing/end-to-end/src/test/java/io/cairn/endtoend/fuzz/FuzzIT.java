@@ -43,7 +43,7 @@ final class FuzzIT {
       Pattern.compile("#(\\d+)\\s+(?:INITED|DONE)\\s+cov: (\\d+) ft: (\\d+)");
 
   /** The edit distance of "did you mean" would take most of the time if it were instrumented. */
-  private static final String UNINSTRUMENTED = "io.cairn.distribution.config.NearestName";
+  private static final String UNINSTRUMENTED = "io.cairn.server.config.NearestName";
 
   /**
    * Jazzer takes seconds to start, so runs with a fixed execution count overlap. A timed run gets

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.distribution.audit;
+package io.cairn.server.audit;
 
 import static io.cairn.races.Threads.awaitIdle;
 import static io.cairn.races.Threads.together;

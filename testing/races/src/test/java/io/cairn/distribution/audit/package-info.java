@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Race tests that need access to this package. */
 @NullMarked
-package io.cairn.distribution.audit;
+package io.cairn.server.audit;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.server.config;
+
+import io.cairn.distribution.config.ConfigException;
+import io.cairn.environment.FileFailure;
+import io.cairn.environment.TypedText;
+import io.cairn.server.config.Configuration.Notice;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.constructor.StandardConstructor;
+import org.snakeyaml.engine.v2.exceptions.Mark;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.ReaderException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+import org.snakeyaml.engine.v2.schema.CoreSchema;
+
+/**
+ * Parses a configuration file as leniently as etcd does. Scripts that append to the file may repeat
+ * a key or add a YAML document. The last value of a repeated key wins, and only the first document
+ * is read. Both cases cause a warning.
+ */
+final class ConfigDocument {
+  private static final int BYTES_MAX = 1 << 20;
+
+  private static final LoadSettings SETTINGS =
+      LoadSettings.builder()
+          .setSchema(new CoreSchema())
+          .setAllowDuplicateKeys(true)
+          .setMaxAliasesForCollections(Integer.MAX_VALUE) // DocumentLimits bounds their expansion.
+          .build();
+
+  private ConfigDocument() {}
+
+  /**
+   * The content of the file as maps, lists and scalars.
+   *
+   * @throws ConfigException if the file cannot be read or parsed
+   */
+  static Object load(Path path, List<Notice> notices) {
+    return read(
+        path,
+        "the configuration file '" + path + "'",
+        (text, documents) -> {
+          if (!documents.hasNext()) {
+            return Map.of();
+          }
+          Node first = documents.next();
+          warnOfRepeatedKeys(first, "", notices);
+          if (hasMore(documents)) {
+            refuseUnreadKey(text, first, path);
+            notices.add(
+                new Notice(
+                    true,
+                    "only the first YAML document of the configuration file is read; the rest has"
+                        + " no effect",
+                    "path",
+                    path.toString()));
+          }
+          Object content =
+              new StandardConstructor(SETTINGS).constructSingleDocument(Optional.of(first));
+          return content == null ? Map.of() : content;
+        });
+  }
+
+  /**
+   * Passes the text of a YAML file and its documents to {@code reader}.
+   *
+   * @param file how messages refer to the file
+   */
+  static <T> T read(Path path, String file, BiFunction<String, Iterator<Node>, T> reader) {
+    String text = ConfigText.withoutTabs(text(path, file));
+    try {
+      DocumentLimits.check(text, SETTINGS, file);
+      return reader.apply(text, new Compose(SETTINGS).composeAllFromString(text).iterator());
+    } catch (YamlEngineException e) {
+      throw ConfigException.invalid(file + " is not valid YAML" + describe(e, text));
+    }
+  }
+
+  /** Reads a small text file in any encoding that YAML permits. */
+  static String text(Path path, String file) {
+    try (InputStream in = Files.newInputStream(path)) {
+      byte[] bytes = in.readNBytes(BYTES_MAX + 1);
+      if (bytes.length > BYTES_MAX) {
+        throw ConfigException.invalid(file + " is larger than " + BYTES_MAX + " bytes");
+      }
+      return ConfigText.decode(bytes, file);
+    } catch (NoSuchFileException e) {
+      throw ConfigException.invalid(file + " does not exist");
+    } catch (IOException e) {
+      throw ConfigException.invalid("cannot read " + file + ": " + FileFailure.describe(e));
+    }
+  }
+
+  /** Describes a syntax error without the library's message, which quotes the file. */
+  private static String describe(YamlEngineException error, String text) {
+    if (error instanceof ReaderException unprintable) {
+      int character = unprintable.getCodePoint();
+      return ": line %d has the control character U+%04X; remove it, and any colour codes"
+          .formatted(text.substring(0, text.indexOf(character) + 1).lines().count(), character);
+    }
+    String where = "";
+    if (error instanceof MarkedYamlEngineException marked) {
+      where =
+          marked.getProblemMark().map(mark -> " at " + position(mark)).orElse("")
+              + marked
+                  .getContextMark()
+                  .map(mark -> ", in the item that begins at " + position(mark))
+                  .orElse("");
+    }
+    return where
+        + "; indent with spaces, put a space after each key's colon, and quote values that have"
+        + " special characters";
+  }
+
+  private static String position(Mark mark) {
+    return "line " + (mark.getLine() + 1) + ", column " + (mark.getColumn() + 1);
+  }
+
+  /** Refuses an archive key that only a later document sets, because the archive would lack it. */
+  private static void refuseUnreadKey(String text, Node first, Path path) {
+    int end = text.offsetByCodePoints(0, first.getEndMark().orElseThrow().getIndex());
+    Matcher key = Pattern.compile("(?m)^[ \"']*" + Protection.ARCHIVE_KEY).matcher(text);
+    if (key.find() && key.start() >= end) {
+      throw ConfigException.invalid(
+          "only the first YAML document of '%s' is read; move '%s' into it"
+              .formatted(path, Protection.ARCHIVE_KEY));
+    }
+  }
+
+  /** Whether another nonempty document follows. An invalid document also counts. */
+  private static boolean hasMore(Iterator<Node> documents) {
+    try {
+      while (documents.hasNext()) {
+        if (!(documents.next() instanceof ScalarNode scalar && scalar.getValue().isEmpty())) {
+          return true;
+        }
+      }
+      return false;
+    } catch (YamlEngineException e) {
+      return true;
+    }
+  }
+
+  /**
+   * Warns of keys that are repeated at the top level or within a section. For the top level, pass
+   * an empty {@code section}.
+   */
+  private static void warnOfRepeatedKeys(Node node, String section, List<Notice> notices) {
+    if (!(node instanceof MappingNode mapping)) {
+      return;
+    }
+    Set<String> seen = new HashSet<>();
+    for (NodeTuple entry : mapping.getValue()) {
+      if (entry.getKeyNode() instanceof ScalarNode key) {
+        String name = key.getValue().toLowerCase(Locale.ROOT);
+        if (!seen.add(name)) {
+          notices.add(
+              new Notice(
+                  true,
+                  "key is repeated in the configuration file; only its last value is used",
+                  "key",
+                  TypedText.name(section + name)));
+        }
+        if (section.isEmpty()) {
+          warnOfRepeatedKeys(entry.getValueNode(), name + ".", notices);
+        }
+      }
+    }
+  }
+}

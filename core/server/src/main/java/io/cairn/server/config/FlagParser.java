@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.server.config;
+
+import io.cairn.distribution.config.ConfigException;
+import io.cairn.environment.OptionValues;
+import io.cairn.environment.TypedText;
+import io.cairn.spi.plugin.Option;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parses a command line by the rules of Go's flag package. A flag begins with one or two hyphens.
+ * Its value follows {@code =} or is the next argument; a switch needs no value. If a flag is
+ * repeated, the last value wins, except that feature gates accumulate.
+ */
+final class FlagParser {
+
+  /**
+   * The values that etcd accepts for these options on the command line. etcd is less strict in the
+   * configuration file.
+   */
+  private static final Map<String, List<String>> CHOICES =
+      Map.of(
+          "discovery-fallback",
+          List.of("exit", "proxy"),
+          "v2-deprecation",
+          List.of("write-only", "write-only-skip-check", "write-only-drop-data", "gone"));
+
+  private FlagParser() {}
+
+  /**
+   * The options that {@code arguments} set, in the order of their first appearance.
+   *
+   * @throws ConfigException with exit code 2 for a flag that is unknown or malformed, 1 for an
+   *     argument that is not a flag
+   */
+  static Map<String, String> parse(List<String> arguments, OptionTable table) {
+    Map<String, String> values = new LinkedHashMap<>();
+    ConfigErrors errors = new ConfigErrors();
+    for (int i = 0; i < arguments.size(); i++) {
+      String argument = arguments.get(i);
+      if (!argument.startsWith("-") || argument.equals("-")) {
+        throw stray(arguments, i);
+      }
+      if (argument.equals("--")) {
+        if (i + 1 < arguments.size()) {
+          throw stray(arguments, i + 1);
+        }
+        break;
+      }
+      String flag = argument.substring(argument.startsWith("--") ? 2 : 1);
+      int equals = flag.indexOf('=');
+      String name = equals < 0 ? flag : flag.substring(0, equals);
+      if (name.isEmpty() || name.startsWith("-")) {
+        throw ConfigException.syntax("bad flag syntax: " + TypedText.name(argument));
+      }
+      if (OptionTable.SILENTLY_IGNORED.contains(name)) {
+        continue;
+      }
+      Option option = table.find(name);
+      if (option == null) {
+        errors.add(unknown(name, argument, table));
+        // If the next argument looks like the unknown flag's value, skip it. Parsing can then
+        // continue and report any further unknown flags.
+        if (equals < 0 && i + 1 < arguments.size() && !arguments.get(i + 1).startsWith("-")) {
+          i++;
+        }
+        continue;
+      }
+      String value;
+      if (equals >= 0) {
+        value = flag.substring(equals + 1);
+      } else if (option.type() == Option.Type.BOOL) {
+        value = "true";
+      } else if (i + 1 < arguments.size()) {
+        i++;
+        value = arguments.get(i);
+      } else {
+        throw ConfigException.syntax("flag needs an argument: -" + name);
+      }
+      errors.check(() -> {
+        String checked = check(option, value, "flag -" + name);
+        String former = name.equals(FeatureGates.GIVEN.name()) ? values.get(name) : null;
+        values.put(name, former == null ? checked : former + "," + checked);
+      });
+    }
+    errors.throwIfAny();
+    return values;
+  }
+
+  /**
+   * Validates and normalizes a value.
+   *
+   * @param where the source to name in an error, such as {@code flag -name}
+   * @throws ConfigException with exit code 2 if the value is not of the option's kind
+   */
+  static String check(Option option, String value, String where) {
+    if (value.indexOf('\0') >= 0) {
+      throw ConfigException.syntax("the value for " + where + " has a zero byte");
+    }
+    List<String> choices = CHOICES.get(option.name());
+    if (choices != null && !choices.contains(value)) {
+      throw ConfigException.syntax(
+          "invalid value \"%s\" for %s: must be one of %s"
+              .formatted(Secrets.shown(option, value), where, String.join(", ", choices)));
+    }
+    return OptionValues.normalize(option, value)
+        .orElseThrow(() -> unparsable(option, value, where));
+  }
+
+  private static ConfigException unparsable(Option option, String value, String where) {
+    return ConfigException.syntax(
+        "invalid %svalue \"%s\" for %s: parse error"
+            .formatted(
+                option.type() == Option.Type.BOOL ? "boolean " : "",
+                Secrets.shown(option, value),
+                where));
+  }
+
+  /** An argument after a flag may be the rest of a password that lacks its quotes. */
+  private static ConfigException stray(List<String> arguments, int index) {
+    String argument = arguments.get(index);
+    if (index == 0 && (argument.equals("gateway") || argument.equals("grpc-proxy"))) {
+      return ConfigException.invalid(
+          "Cairn does not include the command '%s'; run that of etcd in front of Cairn"
+              .formatted(argument));
+    }
+    boolean isShown =
+        OptionValues.truth(argument) != null || (index == 0 && TypedText.isPlain(argument));
+    return ConfigException.invalid(
+        (isShown ? "\"" + argument + "\"" : "argument " + (index + 1)) + " is not a valid flag");
+  }
+
+  private static ConfigException unknown(String name, String argument, OptionTable table) {
+    String near = NearestName.of(name, table.all().stream().map(Option::name).toList());
+    String missing = table.missingPlugin(name);
+    // Any other argument may be a password that begins with a dash.
+    boolean isName = near != null || name.contains("-") || argument.matches("--[a-z]+(=.*)?");
+    return ConfigException.syntax(
+        "flag provided but not defined: -"
+            + (isName ? TypedText.name(name) : TypedText.value(name))
+            + (near == null || !missing.isEmpty() ? missing : " (did you mean --" + near + "?)"));
+  }
+
+  /**
+   * Returns the last value of a flag, or null if the flag is absent. This method can be used before
+   * all options are known.
+   */
+  static @Nullable String peek(List<String> arguments, String name) {
+    String value = null;
+    for (int i = 0; i < arguments.size(); i++) {
+      String flag = arguments.get(i).replaceFirst("^--", "-");
+      if (flag.startsWith("-" + name + "=")) {
+        value = flag.substring(name.length() + 2);
+      } else if (flag.equals("-" + name) && i + 1 < arguments.size()) {
+        value = arguments.get(i + 1);
+      }
+    }
+    return value;
+  }
+}

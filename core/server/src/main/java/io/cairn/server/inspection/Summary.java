@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.server.inspection;
+
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Compare;
+import io.cairn.spi.store.DeleteRequest;
+import io.cairn.spi.store.DeleteResult;
+import io.cairn.spi.store.KeyRange;
+import io.cairn.spi.store.LongRangeResult;
+import io.cairn.spi.store.Operation;
+import io.cairn.spi.store.OperationResult;
+import io.cairn.spi.store.PutRequest;
+import io.cairn.spi.store.PutResult;
+import io.cairn.spi.store.RangeRequest;
+import io.cairn.spi.store.RangeResult;
+import io.cairn.spi.store.RangeStream;
+import io.cairn.spi.store.TxnRequest;
+import io.cairn.spi.store.TxnResult;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is remembered of a request. It shares no memory with the request, which may be large.
+ *
+ * @param range the keys, truncated; empty if the request names none
+ * @param operations 0 for a further part of a response
+ * @param bytes the size of the request's keys and values
+ */
+record Summary(Kind kind, KeyRange range, int operations, long bytes) {
+  static final int KEY_BYTES_MAX = 256;
+
+  private static final KeyRange NO_KEYS = KeyRange.single(Bytes.EMPTY);
+
+  /** Two levels tell the resources of Kubernetes apart, as in {@code /registry/pods/}. */
+  private static final int LEVELS = 2;
+
+  Summary {
+    range = new KeyRange(copy(range.key()), copy(range.end()));
+  }
+
+  static Summary of(Kind kind) {
+    return new Summary(kind, NO_KEYS, 1, 0);
+  }
+
+  static Summary of(RangeRequest read) {
+    return of(read.countOnly() ? Kind.COUNT : read.range().isSingle() ? Kind.GET : Kind.LIST, read);
+  }
+
+  static Summary of(Kind kind, Operation operation) {
+    int count =
+        operation instanceof TxnRequest txn
+            ? Math.max(1, txn.success().size() + txn.failure().size())
+            : 1;
+    return new Summary(kind, rangeOf(operation), count, bytesOf(operation));
+  }
+
+  /** The length of the prefix under which the request is counted. */
+  int prefixLength() {
+    Bytes key = range.key();
+    // The later pages of a list begin at any key, so only the part that the end shares counts.
+    int shared = range.isSingle() ? key.length() : Math.min(key.length(), range.end().length());
+    int length = range.isOpenEnded() ? 0 : shared;
+    for (int at = 1, levels = 0; at < shared && levels < LEVELS; at++) {
+      if (key.byteAt(at) == '/') {
+        length = at + 1;
+        levels++;
+      }
+    }
+    return length;
+  }
+
+  static long bytesOfResponse(@Nullable Object response) {
+    return switch (response) {
+      case RangeResult range -> sum(range.kvs());
+      case PutResult(var _, var previous) -> previous == null ? 0 : previous.length();
+      case TxnResult txn -> {
+        long bytes = 0;
+        for (OperationResult each : txn.results()) {
+          bytes += bytesOfResponse(each);
+        }
+        yield bytes;
+      }
+      case DeleteResult(var _, var _, var previous) -> sum(previous);
+      case LongRangeResult range -> range.fieldBytes();
+      case RangeStream.Part part -> sum(part.result().kvs());
+      case null, default -> 0;
+    };
+  }
+
+  static long sum(List<Bytes> parts) {
+    long bytes = 0;
+    for (Bytes part : parts) {
+      bytes += part.length();
+    }
+    return bytes;
+  }
+
+  /** A transaction is counted under the keys of its first operation. */
+  private static KeyRange rangeOf(Operation operation) {
+    return switch (operation) {
+      case RangeRequest read -> read.range();
+      case PutRequest put -> KeyRange.single(put.key());
+      case DeleteRequest delete -> delete.range();
+      case TxnRequest txn when !txn.success().isEmpty() -> rangeOf(txn.success().getFirst());
+      case TxnRequest txn when !txn.failure().isEmpty() -> rangeOf(txn.failure().getFirst());
+      case TxnRequest txn when !txn.compares().isEmpty() -> txn.compares().getFirst().range();
+      case TxnRequest _, Operation.Missing _ -> NO_KEYS;
+    };
+  }
+
+  private static long bytesOf(Operation operation) {
+    return switch (operation) {
+      case PutRequest put -> (long) put.key().length() + put.value().length();
+      case TxnRequest txn -> {
+        long bytes = 0;
+        for (Compare each : txn.compares()) {
+          bytes += each.range().key().length() + each.bytes().length();
+        }
+        for (Operation each : txn.success()) {
+          bytes += bytesOf(each);
+        }
+        for (Operation each : txn.failure()) {
+          bytes += bytesOf(each);
+        }
+        yield bytes;
+      }
+      case RangeRequest _, DeleteRequest _, Operation.Missing _ ->
+          rangeOf(operation).key().length();
+    };
+  }
+
+  private static Bytes copy(Bytes key) {
+    return (key.length() > KEY_BYTES_MAX ? key.slice(0, KEY_BYTES_MAX) : key).compact();
+  }
+}

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.server.plugins;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.plugin.Extension;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * The extensions of one member. They are created on demand, so that they find each other whatever
+ * their names are. Only the thread that starts the member may create them.
+ *
+ * <p>The types of an extension are unknown until it exists, so a look-up creates all extensions
+ * that are not in progress. One of those may need an extension that is still waiting in its
+ * look-up. If it fails for that reason, it is tried again after another extension has been created.
+ */
+public final class Extensions {
+  /** A look-up that found nothing. */
+  private record Miss(Installed plugin, Class<?> type) {}
+
+  /** A failure to create an extension, with the number of plugins that were done at that time. */
+  private record Failure(PluginException cause, int done) {}
+
+  private final List<Installed> plugins;
+  private final Function<Installed, Optional<Extension>> factory;
+  private final EventLog log;
+  private final Map<String, Optional<Extension>> done = new LinkedHashMap<>();
+  private final List<Installed> inProgress = new ArrayList<>();
+  private final List<Miss> misses = new ArrayList<>();
+  private final Map<String, Failure> postponed = new TreeMap<>();
+
+  /** Creates nothing yet. {@code factory} reports a failure as a {@link PluginException}. */
+  public Extensions(
+      List<Installed> plugins, Function<Installed, Optional<Extension>> factory, EventLog log) {
+    this.plugins = plugins;
+    this.factory = factory;
+    this.log = log;
+  }
+
+  /** Returns the extensions of a type. Each comes after the extensions that it has found. */
+  public <T> List<T> all(Class<T> type) {
+    int before;
+    do {
+      before = done.size();
+      for (Installed plugin : plugins) {
+        if (isDue(plugin)) {
+          create(plugin);
+        }
+      }
+    } while (done.size() > before);
+    List<T> found = created(type);
+    if (inProgress.isEmpty()) {
+      reportMisses();
+    } else if (found.isEmpty()) {
+      misses.add(new Miss(inProgress.getLast(), type));
+    }
+    return found;
+  }
+
+  private boolean isDue(Installed plugin) {
+    Failure failure = postponed.get(plugin.name());
+    return !done.containsKey(plugin.name())
+        && !inProgress.contains(plugin)
+        && (failure == null || failure.done() < done.size());
+  }
+
+  private void create(Installed plugin) {
+    postponed.remove(plugin.name());
+    inProgress.add(plugin);
+    try {
+      done.put(plugin.name(), factory.apply(plugin));
+    } catch (PluginException e) {
+      boolean hasMissed = misses.removeIf(miss -> miss.plugin().equals(plugin));
+      boolean isOutermost = inProgress.size() == 1;
+      if (!hasMissed || (isOutermost && postponed.isEmpty())) {
+        throw e;
+      }
+      postponed.put(plugin.name(), new Failure(e, done.size()));
+      if (isOutermost) {
+        throw new PluginException(
+            "the extensions %s need each other in a cycle, or need a plugin that is missing: %s"
+                .formatted(
+                    postponed.keySet(),
+                    postponed.values().stream()
+                        .map(each -> each.cause().getMessage())
+                        .collect(Collectors.joining("; "))));
+      }
+    } finally {
+      inProgress.removeLast();
+    }
+  }
+
+  private <T> List<T> created(Class<T> type) {
+    return done.values().stream()
+        .flatMap(Optional::stream)
+        // A proxy lacks the types that only the plugin's own class loader knows.
+        .map(part -> type.isInstance(part) ? part : ContextSwitch.unwrap(part))
+        .filter(type::isInstance)
+        .map(type::cast)
+        .toList();
+  }
+
+  private void reportMisses() {
+    for (Miss miss : misses) {
+      done.forEach((name, part) -> {
+        if (!name.equals(miss.plugin().name())
+            && part.map(ContextSwitch::unwrap).filter(miss.type()::isInstance).isPresent()) {
+          log.warn(
+              "an extension did not find another one, which was itself looking for an extension;"
+                  + " if it needs that one, it must use PluginContext.get",
+              field("extension", miss.plugin().name()),
+              field("type", miss.type().getName()),
+              field("provided-by", name));
+        }
+      });
+    }
+    misses.clear();
+  }
+}

@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.server.requests;
+
+import io.cairn.kernel.request.Callers;
+import io.cairn.kernel.request.StoreFutures;
+import io.cairn.spi.auth.Access;
+import io.cairn.spi.auth.AccessDirectory;
+import io.cairn.spi.auth.AccessView;
+import io.cairn.spi.auth.Identity;
+import io.cairn.spi.auth.Requester;
+import io.cairn.spi.auth.UserRecord;
+import io.cairn.spi.coordination.Withdrawal;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.interceptor.AsyncInterceptor;
+import io.cairn.spi.interceptor.Request;
+import io.cairn.spi.memory.MemoryCharge;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.Refusal;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Identifies the sender of a request, and consults the interceptors in their order (I5, I7). */
+@ThreadSafe
+final class InterceptorChain {
+  /** One interceptor. Its faults are refusals, because the request has had no effect (I8). */
+  record Link(
+      AsyncInterceptor interceptor, int order, PluginCalls calls, PluginCalls.Errors errors) {
+    Link(AsyncInterceptor interceptor, int order, PluginCalls calls) {
+      this(
+          interceptor,
+          order,
+          calls,
+          new PluginCalls.Errors(
+              Reason.Refused.class::isInstance,
+              new Reason.Refused(Refusal.INTERNAL, calls + " failed; see the member's log"),
+              new Reason.Refused(Refusal.UNAVAILABLE, calls + " timed out")));
+    }
+
+    CompletableFuture<Object> check(Request request) {
+      return calls.call(workers -> interceptor.checkAsync(request, workers), errors);
+    }
+  }
+
+  /** The memory of the futures and timers of a waiting request. */
+  private static final int WAITING_BYTES = 1024;
+
+  /** The memory of a key or value in a decoded request, excluding its bytes. */
+  private static final int PART_BYTES = 64;
+
+  /** This plugin delays requests on purpose. The delay of any other is slowness. */
+  private static final String RATE_LIMIT = "rate-limit";
+
+  private final List<Link> links;
+  private final Callers callers;
+  private final PacedCalls paced;
+
+  InterceptorChain(List<Link> links, Callers callers, PacedCalls paced) {
+    this.links = links;
+    this.callers = callers;
+    this.paced = paced;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Only Caller.LOCAL stands for the process itself.
+  static boolean isLocal(Caller caller) {
+    return caller == Caller.LOCAL;
+  }
+
+  /** Returns the sender once every interceptor has allowed the request. */
+  CompletableFuture<Requester> admit(Caller caller, Function<Requester, Request> request) {
+    return callers.known(
+        caller, identity -> consultAll(caller, request.apply(requesterOf(caller, identity))));
+  }
+
+  /** Runs {@code action} if the request is allowed. */
+  <R> CompletionStage<R> write(
+      Caller caller, Function<Requester, Request> request, Supplier<CompletionStage<R>> action) {
+    if (caller.call() instanceof Withdrawal) {
+      return action.get();
+    }
+    CompletableFuture<Requester> admitted = admit(caller, request);
+    return admitted.state() == Future.State.SUCCESS
+        ? action.get()
+        : StoreFutures.thenWrite(admitted, () -> action.get().toCompletableFuture());
+  }
+
+  /** Like {@link #write}, except that the process itself may always read (I6). */
+  <R> CompletionStage<R> read(
+      Caller caller, Function<Requester, Request> request, Supplier<CompletionStage<R>> action) {
+    return isLocal(caller) ? action.get() : write(caller, request, action);
+  }
+
+  /**
+   * Charges the request for as long as an interceptor holds it. Most transports release their own
+   * charge when the client leaves, so a client could otherwise leave any number of requests behind.
+   */
+  private CompletableFuture<Requester> consultAll(Caller caller, Request request) {
+    CompletableFuture<Requester> decision = consult(0, caller, request);
+    if (decision.isDone()) {
+      return decision;
+    }
+    MemoryCharge charge = caller.call().memory().newLastingCharge();
+    charge.add(bytesOf(request));
+    CompletableFuture<Requester> released = new CompletableFuture<>();
+    StoreFutures.relay(decision.whenComplete((_, _) -> charge.close()), released);
+    return released;
+  }
+
+  /** The keys and values either have their own arrays, or are slices that keep one message. */
+  private static long bytesOf(Request request) {
+    List<Bytes> parts = new ArrayList<>();
+    request.puts().forEach(put -> Collections.addAll(parts, put.key(), put.value()));
+    request.deletes().forEach(range -> Collections.addAll(parts, range.key(), range.end()));
+    request.reads().forEach(range -> Collections.addAll(parts, range.key(), range.end()));
+    long own = 0;
+    long message = 0;
+    for (Bytes part : parts) {
+      own += PART_BYTES + part.length();
+      message = Math.max(message, part.array().length);
+    }
+    return WAITING_BYTES + Math.max(own, message);
+  }
+
+  private CompletableFuture<Requester> consult(int position, Caller caller, Request request) {
+    if (position == links.size()) {
+      return CompletableFuture.completedFuture(request.requester());
+    }
+    CompletableFuture<Object> decision = links.get(position).check(request);
+    if (decision.state() == Future.State.SUCCESS) {
+      return consult(position + 1, caller, request);
+    }
+    if (links.get(position).calls().name().equals(RATE_LIMIT)) {
+      decision = decision.whenComplete((_, _) -> paced.release(caller.call()));
+    }
+    return StoreFutures.then(
+        decision,
+        _ ->
+            caller.call().ended()
+                ? StoreFutures.refused(new Reason.RequestCanceled())
+                : consult(position + 1, caller, request));
+  }
+
+  private Requester requesterOf(Caller caller, Identity identity) {
+    AccessView view = callers.view();
+    UserRecord stored =
+        view instanceof AccessDirectory users ? users.findUser(identity.user()) : null;
+    List<String> roles = stored == null ? List.of() : stored.roles();
+    if (!identity.roles().isEmpty()) {
+      roles = Stream.concat(roles.stream(), identity.roles().stream()).distinct().toList();
+    }
+    return new Requester(
+        identity.user(),
+        roles,
+        view.check(identity, new Access.Administer()) == null,
+        Objects.requireNonNullElse(caller.certificateName(), ""),
+        caller.call().remoteAddress(),
+        isLocal(caller));
+  }
+}

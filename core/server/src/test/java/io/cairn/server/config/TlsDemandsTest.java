@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.server.config;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** An option that restricts who may connect either does so, or fails the start. */
+final class TlsDemandsTest {
+  private static final String CLIENTS =
+      "--auto-tls --listen-client-urls=https://127.0.0.1:1"
+          + " --advertise-client-urls=https://127.0.0.1:1 ";
+  private static final String PEERS =
+      "--peer-cert-file=a --peer-key-file=b --listen-peer-urls=https://127.0.0.1:2 ";
+
+  @ParameterizedTest
+  @CsvSource({
+    "--client-cert-auth --trusted-ca-file=ca, --listen-client-urls",
+    "--trusted-ca-file=ca, --listen-client-urls",
+    "--peer-client-cert-auth --peer-trusted-ca-file=ca, --listen-peer-urls",
+    PEERS + "--peer-cert-allowed-cn=a --peer-cert-allowed-hostname=b, not both",
+    CLIENTS
+        + "--trusted-ca-file=ca --listen-client-http-urls=http://0.0.0.0:3, would need no"
+        + " certificate",
+    CLIENTS + "--client-cert-auth, needs --trusted-ca-file",
+    CLIENTS + "--client-cert-allowed-cn=shop, needs --trusted-ca-file",
+    CLIENTS + "--client-crl-file=list, needs --trusted-ca-file",
+    PEERS + "--peer-client-cert-auth, needs --peer-trusted-ca-file",
+    PEERS + "--peer-cert-allowed-hostname=m1, needs --peer-trusted-ca-file"
+  })
+  void restrictionThatWouldKeepNobodyOutIsRefused(String options, String remedy) {
+    assertThatThrownBy(
+            () -> Configuration.read(List.of(options.split(" ", -1)), Map.of()).resolve())
+        .hasMessageContaining(remedy);
+  }
+}

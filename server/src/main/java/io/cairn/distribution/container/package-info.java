@@ -1,9 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/**
- * What the server and the tools do only in the container image. Start at {@link
- * io.cairn.distribution.container.Container}.
- */
-@NullMarked
-package io.cairn.distribution.container;
-
-import org.jspecify.annotations.NullMarked;
