@@ -4,7 +4,6 @@ package io.cairn.tidy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Modifier;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -63,10 +62,7 @@ final class PublishedApi {
           "io.cairn.tls.PemTlsPlugin",
           "io.cairn.tls.TlsOptions");
 
-  /**
-   * Programs name these classes but call none of their methods. {@link Bindings} describes what the
-   * Dagger modules promise.
-   */
+  /** Programs name these classes but call none of their methods. */
   private static final List<String> NAMES =
       List.of(
           "io.cairn.apigrpc.GrpcJavaTransportModule",
@@ -91,47 +87,20 @@ final class PublishedApi {
   /** Dagger generates classes with these names. */
   private static final Pattern GENERATED = Pattern.compile(".*(\\.Dagger|_).*");
 
-  private static final Pattern WIRED =
-      Pattern.compile("import (dagger\\.Module|jakarta\\.inject\\.Inject);");
-
   private PublishedApi() {}
 
-  /** The {@linkplain Bindings bindings} of all public modules and public injectable classes. */
-  static SortedSet<String> bindingsOfThisBuild() {
-    Class<?> environment = load("io.cairn.distribution.EnvironmentModule");
-    SortedSet<String> lines = new TreeSet<>();
-    SourceTree.ofThisBuild().modules().stream()
-        .map(module -> module.resolve("src/main/java"))
-        .filter(Files::isDirectory)
-        .flatMap(sources -> wiredClasses(new SourceTree(sources)))
-        .forEach(type -> {
-          // The classes of the server can be injected only together with its module.
-          boolean isOfServer =
-              !type.isInterface() && type.getName().startsWith(environment.getPackageName());
-          lines.addAll(Bindings.of(type, isOfServer ? List.of(environment) : List.of()));
-        });
-    return lines;
-  }
-
-  private static Stream<Class<?>> wiredClasses(SourceTree sources) {
-    return sources.filesEndingIn(".java").stream()
-        .filter(file -> WIRED.matcher(SourceTree.read(file)).find())
-        .map(file -> load(sources.name(file).replace(".java", "").replace('/', '.')))
-        .filter(type -> Modifier.isPublic(type.getModifiers()))
-        .flatMap(type -> Stream.concat(Stream.of(type), Stream.of(type.getClasses())));
-  }
-
-  /** The {@linkplain Signatures signatures} that this build offers. */
-  static SortedSet<String> ofThisBuild() {
-    return of(PACKAGES, CLASSES, NAMES);
+  /** The published top-level classes. */
+  static List<Class<?>> classes() {
+    return Stream.concat(
+            PACKAGES.stream().flatMap(PublishedApi::topLevelClasses),
+            Stream.concat(CLASSES.stream(), NAMES.stream()).map(PublishedApi::requirePublic))
+        .toList();
   }
 
   /** The published top-level classes, as the rows of a Markdown table: one for each package. */
   static String asTable() {
     Map<String, SortedSet<String>> packages = new TreeMap<>();
-    Stream.concat(
-            PACKAGES.stream().flatMap(PublishedApi::topLevelClasses),
-            Stream.concat(CLASSES.stream(), NAMES.stream()).map(PublishedApi::requirePublic))
+    classes()
         .forEach(type ->
             packages
                 .computeIfAbsent(type.getPackageName(), _ -> new TreeSet<>())
@@ -143,21 +112,6 @@ final class PublishedApi {
     packages.forEach(
         (name, types) -> rows.append("| `%s` | %s |\n".formatted(name, String.join(", ", types))));
     return rows.toString();
-  }
-
-  /**
-   * The signatures of packages, of classes, and of classes without their members.
-   *
-   * @throws IllegalArgumentException if a package or class is not on the class path
-   */
-  static SortedSet<String> of(List<String> packages, List<String> classes, List<String> names) {
-    SortedSet<String> signatures = new TreeSet<>();
-    Stream.concat(
-            packages.stream().flatMap(PublishedApi::topLevelClasses),
-            classes.stream().map(PublishedApi::requirePublic))
-        .forEach(type -> signatures.addAll(Signatures.of(type)));
-    names.forEach(name -> signatures.add(Signatures.declaration(requirePublic(name))));
-    return signatures;
   }
 
   private static Stream<Class<?>> topLevelClasses(String packageName) {
