@@ -45,10 +45,10 @@
       <groupId>com.google.dagger</groupId>
       <artifactId>dagger</artifactId>
     </dependency>
-    <!-- Released programs compile against this. A distribution has it only if it is used. -->
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java-util</artifactId>
+      <scope>test</scope>
       <exclusions>
         <!-- gRPC brings the same libraries in newer versions. -->
         <exclusion>

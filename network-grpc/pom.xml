@@ -21,12 +21,6 @@
   </properties>
 
   <dependencies>
-    <!-- Only the former name of the Dagger module refers to it. -->
-    <dependency>
-      <groupId>io.cairn</groupId>
-      <artifactId>cairn-api-grpc</artifactId>
-      <scope>provided</scope>
-    </dependency>
     <dependency>
       <groupId>io.cairn</groupId>
       <artifactId>cairn-grpc-tls</artifactId>

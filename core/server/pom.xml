@@ -22,15 +22,13 @@
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <!-- Other modules wait for these tests, so they use two JVMs. -->
     <unit.test.jvms>2</unit.test.jvms>
-    <test.annotation.processing>full</test.annotation.processing>
   </properties>
 
   <dependencies>
     <dependency>
-      <!-- Only for HttpModule, the former name of that plugin's module. -->
       <groupId>io.cairn</groupId>
       <artifactId>cairn-api-http</artifactId>
-      <scope>provided</scope>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.cairn</groupId>

@@ -19,6 +19,7 @@
 
   <properties>
     <java.module.name>io.cairn.junit</java.module.name>
+    <maven.compiler.proc>none</maven.compiler.proc>
     <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>
 
@@ -66,10 +67,6 @@
     <dependency>
       <groupId>io.cairn</groupId>
       <artifactId>cairn-virtual-time</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.google.dagger</groupId>
-      <artifactId>dagger</artifactId>
     </dependency>
     <!-- Optional, because only tests with plugins need it. -->
     <dependency>

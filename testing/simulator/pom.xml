@@ -19,6 +19,7 @@
 
   <properties>
     <java.module.name>io.cairn.simulator</java.module.name>
+    <maven.compiler.proc>none</maven.compiler.proc>
     <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>
 
@@ -71,10 +72,6 @@
     <dependency>
       <groupId>io.cairn</groupId>
       <artifactId>cairn-virtual-time</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.google.dagger</groupId>
-      <artifactId>dagger</artifactId>
     </dependency>
     <!-- Compile scope, because plugin authors extend a test class of this module. -->
     <dependency>

@@ -1,16 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc;
 
-import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginDescriptor;
-import io.cairn.spi.route.MountedRoutes;
-import io.cairn.spi.tls.TlsProvider;
-import io.cairn.spi.tracing.RequestTracer;
 import io.cairn.spi.transport.SecureTransport;
 import io.cairn.spi.transport.Transport;
 import io.cairn.spi.transport.TransportPlugin;
-import java.util.Optional;
 
 /** Serves etcd's API with the server of grpc-java, if {@code --transport grpc-java} is given. */
 public final class GrpcJavaPlugin implements TransportPlugin {
@@ -30,14 +25,6 @@ public final class GrpcJavaPlugin implements TransportPlugin {
 
   @Override
   public Transport create(PluginContext context) {
-    return new GrpcTransport(
-        Http2Server.GRPC_JAVA,
-        context.log(),
-        Optional.of(GrpcSettings.of(context)),
-        context.find(HttpFrontend.class),
-        context.find(TlsProvider.class),
-        context.find(RequestTracer.class),
-        context.find(ClientMemory.class),
-        context.all(MountedRoutes.class));
+    return new GrpcTransport(Http2Server.GRPC_JAVA, GrpcSettings.of(context), context);
   }
 }

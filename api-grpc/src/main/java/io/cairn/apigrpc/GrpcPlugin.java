@@ -1,27 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc;
 
-import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginDescriptor;
-import io.cairn.spi.route.MountedRoutes;
-import io.cairn.spi.tls.TlsProvider;
-import io.cairn.spi.tracing.RequestTracer;
 import io.cairn.spi.transport.Transport;
 import io.cairn.spi.transport.TransportPlugin;
-import java.util.Optional;
+import java.util.function.Function;
 
 /** Serves etcd's API over gRPC, with Cairn's own implementation of HTTP/2. */
 public final class GrpcPlugin implements TransportPlugin {
-  private final Optional<GrpcSettings> settings;
+  private final Function<PluginContext, GrpcSettings> settings;
 
-  /** Creates the plugin with the default settings. */
+  /** Creates the plugin, which sizes its transport by the member's processors and heap. */
   public GrpcPlugin() {
-    this(Optional.empty());
+    this.settings = GrpcSettings::of;
   }
 
-  GrpcPlugin(Optional<GrpcSettings> settings) {
-    this.settings = settings;
+  /** Creates the plugin with fixed sizes, for tests. */
+  public GrpcPlugin(GrpcSettings settings) {
+    this.settings = _ -> settings;
   }
 
   @Override
@@ -36,14 +33,6 @@ public final class GrpcPlugin implements TransportPlugin {
 
   @Override
   public Transport create(PluginContext context) {
-    return new GrpcTransport(
-        Http2Server.BUILT_IN,
-        context.log(),
-        settings.or(() -> Optional.of(GrpcSettings.of(context))),
-        context.find(HttpFrontend.class),
-        context.find(TlsProvider.class),
-        context.find(RequestTracer.class),
-        context.find(ClientMemory.class),
-        context.all(MountedRoutes.class));
+    return new GrpcTransport(Http2Server.BUILT_IN, settings.apply(context), context);
   }
 }

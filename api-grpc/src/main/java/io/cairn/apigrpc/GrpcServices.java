@@ -72,7 +72,7 @@ public final class GrpcServices implements AutoCloseable {
   }
 
   GrpcServices(StoreService store, EventLog log, long clientBytes) {
-    GrpcSettings settings = GrpcSettings.standard();
+    GrpcSettings settings = GrpcSettings.of(2, Runtime.getRuntime().maxMemory());
     this.memory = new ClientMemory(clientBytes, System::nanoTime, log);
     this.environment = settings.environment(log, Integer.MAX_VALUE, false, RequestTracer.OFF);
     this.threads =

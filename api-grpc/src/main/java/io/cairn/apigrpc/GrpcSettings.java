@@ -38,23 +38,19 @@ public record GrpcSettings(
    */
   private static final long REQUEST_BYTES_MAX = 16L << 20;
 
-  /**
-   * Returns the default settings for two event loops and the whole heap. Large responses get an
-   * eighth of the heap. Requests get at most a sixteenth, because a leader may hold the requests of
-   * all members at once. An active client reads one part of a response in far less than a second,
-   * so a client that has read nothing for ten seconds is suspended or dead.
-   */
-  public static GrpcSettings standard() {
-    return of(2, Runtime.getRuntime().maxMemory());
-  }
-
   /** Returns the default settings for a member's share of the processors and of the heap. */
   static GrpcSettings of(PluginContext member) {
     return of(
         member.find(Scheduler.class).map(Scheduler::parallelism).orElse(2), member.heapBytes());
   }
 
-  private static GrpcSettings of(int eventLoops, long heapBytes) {
+  /**
+   * Returns the default settings. Large responses get an eighth of the heap. Requests get at most a
+   * sixteenth, because a leader may hold the requests of all members at once. An active client
+   * reads one part of a response in far less than a second, so a client that has read nothing for
+   * ten seconds is suspended or dead.
+   */
+  static GrpcSettings of(int eventLoops, long heapBytes) {
     return new GrpcSettings(
         eventLoops, heapBytes / 8, Math.min(REQUEST_BYTES_MAX, heapBytes / 16), 10_000);
   }

@@ -12,6 +12,7 @@ import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
+import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.route.MountedRoutes;
 import io.cairn.spi.store.StoreException;
@@ -30,14 +31,12 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.group.ChannelGroupFuture;
 import io.netty.handler.ssl.SslHandler;
-import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -77,55 +76,15 @@ public final class GrpcTransport implements EarlyTransport, MetricSource {
       Startup startup,
       GrpcJavaListener grpcJava) {}
 
-  /** Creates a transport that serves only plaintext gRPC. The transport is not started yet. */
-  public GrpcTransport(EventLog log, Optional<GrpcSettings> settings) {
-    this(log, settings, Optional.empty(), Optional.empty(), Optional.empty());
-  }
-
-  /**
-   * Creates a transport whose clients may use a third of the heap. The transport is not started
-   * yet.
-   */
-  public GrpcTransport(
-      EventLog log,
-      Optional<GrpcSettings> settings,
-      Optional<HttpFrontend> frontend,
-      Optional<TlsProvider> tls,
-      Optional<RequestTracer> tracer) {
-    this(log, settings, frontend, tls, tracer, Optional.empty());
-  }
-
-  /** Creates a transport without starting it. */
-  @Inject
-  public GrpcTransport(
-      EventLog log,
-      Optional<GrpcSettings> settings,
-      Optional<HttpFrontend> frontend,
-      Optional<TlsProvider> tls,
-      Optional<RequestTracer> tracer,
-      Optional<ClientMemory> memory) {
-    this(Http2Server.BUILT_IN, log, settings, frontend, tls, tracer, memory, List.of());
-  }
-
-  GrpcTransport(
-      Http2Server server,
-      EventLog log,
-      Optional<GrpcSettings> settings,
-      Optional<HttpFrontend> frontend,
-      Optional<TlsProvider> tls,
-      Optional<RequestTracer> tracer,
-      Optional<ClientMemory> memory,
-      List<MountedRoutes> routes) {
+  GrpcTransport(Http2Server server, GrpcSettings settings, PluginContext member) {
     this.server = server;
-    this.routes = routes;
-    this.memory =
-        memory.orElseGet(
-            () -> new ClientMemory(Runtime.getRuntime().maxMemory() / 3, System::nanoTime, log));
-    this.log = log;
-    this.settings = settings.orElseGet(GrpcSettings::standard);
-    this.frontend = frontend.orElse(null);
-    this.tls = tls.orElse(TlsProvider.NONE);
-    this.tracer = tracer.orElse(RequestTracer.OFF);
+    this.settings = settings;
+    this.log = member.log();
+    this.frontend = member.find(HttpFrontend.class).orElse(null);
+    this.tls = member.find(TlsProvider.class).orElse(TlsProvider.NONE);
+    this.tracer = member.find(RequestTracer.class).orElse(RequestTracer.OFF);
+    this.memory = member.get(ClientMemory.class);
+    this.routes = member.all(MountedRoutes.class);
   }
 
   @Override

@@ -35,7 +35,6 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -242,7 +241,7 @@ final class GrpcTransportTest {
   @Test
   void everyAddressIsBoundAndReported() throws IOException {
     GrpcTransport second =
-        new GrpcTransport(fixture.log(), Optional.of(new GrpcSettings(1, 1 << 20, 1 << 20, 1000)));
+        Transports.of(fixture.log(), new GrpcSettings(1, 1 << 20, 1 << 20, 1000));
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
     List<InetSocketAddress> bound =
@@ -266,7 +265,7 @@ final class GrpcTransportTest {
 
   @Test
   void nothingStaysBoundIfOneAddressIsTaken() throws IOException {
-    GrpcTransport second = new GrpcTransport(fixture.log(), Optional.empty());
+    GrpcTransport second = Transports.of(Http2Server.BUILT_IN, fixture.log());
     InetAddress loopback = InetAddress.getLoopbackAddress();
     int free = FreePorts.next();
     InetSocketAddress taken = fixture.address();
@@ -296,8 +295,7 @@ final class GrpcTransportTest {
     store.range =
         (caller, request) ->
             ScriptedStore.done(new RangeResult(ScriptedStore.HEADER, List.of(kv), false, 1));
-    GrpcTransport small =
-        new GrpcTransport(fixture.log(), Optional.of(new GrpcSettings(1, 1 << 20, 1 << 20, 1000)));
+    GrpcTransport small = Transports.of(fixture.log(), new GrpcSettings(1, 1 << 20, 1 << 20, 1000));
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     InetSocketAddress bound = small.start(store, List.of(any), TransportOptions.DEFAULT).getFirst();
     try (TransportFixture.Client client = new TransportFixture.Client(bound)) {

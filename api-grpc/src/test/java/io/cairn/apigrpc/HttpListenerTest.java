@@ -21,7 +21,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -36,12 +35,7 @@ final class HttpListenerTest {
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private final InetSocketAddress address = new InetSocketAddress(LOOPBACK, FreePorts.next());
   private final GrpcTransport transport =
-      new GrpcTransport(
-          new TransportFixture().log(),
-          Optional.empty(),
-          Optional.of(new Frontend()),
-          Optional.empty(),
-          Optional.empty());
+      Transports.of(Http2Server.BUILT_IN, new TransportFixture().log(), new Frontend());
 
   private final class Frontend implements HttpFrontend, HttpFrontend.Requests {
     @Override

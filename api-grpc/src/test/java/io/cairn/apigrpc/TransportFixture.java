@@ -20,7 +20,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -79,16 +78,7 @@ public final class TransportFixture implements AutoCloseable {
   /** A transport whose clients may hold {@code clientBytes}. */
   public TransportFixture(Http2Server server, long clientBytes) {
     memory = new ClientMemory(clientBytes, memoryNanos::get, log);
-    transport =
-        new GrpcTransport(
-            server,
-            log,
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.of(memory),
-            List.of());
+    transport = Transports.of(server, log, memory);
   }
 
   void start(StoreService store, TransportOptions options) throws IOException {

@@ -23,7 +23,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -47,15 +46,7 @@ final class UnreadResponseTest {
 
   UnreadResponseTest(Http2Server server) {
     transport =
-        new GrpcTransport(
-            server,
-            fixture.log(),
-            Optional.of(new GrpcSettings(1, BUDGET_BYTES, BUDGET_BYTES, 50)),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            List.of());
+        Transports.of(server, fixture.log(), new GrpcSettings(1, BUDGET_BYTES, BUDGET_BYTES, 50));
   }
 
   @BeforeEach

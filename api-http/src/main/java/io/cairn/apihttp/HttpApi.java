@@ -34,12 +34,10 @@ import io.cairn.spi.tls.ListenAddress;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
-import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -56,22 +54,15 @@ public final class HttpApi implements HttpFrontend {
   // The last known members. Any event loop replaces and reads the list.
   private volatile List<Member> members = List.of();
 
-  /** Creates the API for a store that runs without plugins. */
-  @Inject
-  public HttpApi(
-      EventLog log, Optional<HttpSettings> settings, MetricRegistry registry, Scheduler scheduler) {
-    this(log, settings, registry, scheduler, new PluginRegistry());
-  }
-
   HttpApi(
       EventLog log,
-      Optional<HttpSettings> settings,
+      HttpSettings settings,
       MetricRegistry registry,
       Scheduler scheduler,
       PluginRegistry plugins) {
     this.log = log;
     this.plugins = plugins;
-    this.settings = settings.orElse(HttpSettings.DEFAULT);
+    this.settings = settings;
     this.metrics = new MetricsEndpoint(registry, scheduler, log);
     this.texts = new JsonRenderer(scheduler);
   }

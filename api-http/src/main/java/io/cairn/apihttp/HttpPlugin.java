@@ -72,14 +72,13 @@ public final class HttpPlugin implements ExtensionPlugin {
         new Served(
             new HttpApi(
                 context.log(),
-                Optional.of(read(context.settings())),
+                read(context.settings()),
                 context.get(MetricRegistry.class),
                 context.scheduler(),
                 context.get(PluginRegistry.class))));
   }
 
-  /** Parses this plugin's settings. */
-  public static HttpSettings read(Settings settings) {
+  private static HttpSettings read(Settings settings) {
     return new HttpSettings(
         Set.copyOf(settings.words("cors")),
         Set.copyOf(settings.words("host-whitelist")),

@@ -4,14 +4,17 @@ package io.cairn.apihttp;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.apigrpc.GrpcPlugin;
 import io.cairn.apigrpc.GrpcSettings;
-import io.cairn.apigrpc.GrpcTransport;
 import io.cairn.apigrpc.wire.Replies;
+import io.cairn.environment.GivenSettings;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.metrics.MetricRegistry;
+import io.cairn.spi.plugin.PluginContext;
+import io.cairn.spi.plugin.PluginRegistry;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.HeaderResult;
@@ -28,6 +31,7 @@ import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.store.TxnResult;
 import io.cairn.spi.store.WatchStream;
+import io.cairn.spi.transport.Transport;
 import io.cairn.spi.transport.TransportOptions;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -41,7 +45,6 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
@@ -69,7 +72,7 @@ final class LargeMessagesTest {
   private final Semaphore reservations = new Semaphore(0);
 
   private final EventLog log = stub(EventLog.class);
-  private final List<GrpcTransport> transports = new ArrayList<>();
+  private final List<Transport> transports = new ArrayList<>();
   private ClientMemory memory = new ClientMemory(1024, System::nanoTime, log);
   private final AtomicInteger revocations = new AtomicInteger();
   private volatile @Nullable Reason txnFailure;
@@ -82,15 +85,16 @@ final class LargeMessagesTest {
   private void start(long budgetBytes, long stalledMillis, StoreService store, long clientBytes)
       throws IOException {
     memory = new ClientMemory(clientBytes, System::nanoTime, log);
-    HttpApi http = new HttpApi(log, Optional.empty(), new MetricRegistry(), stub(Scheduler.class));
-    GrpcTransport transport =
-        new GrpcTransport(
+    HttpApi http =
+        new HttpApi(
             log,
-            Optional.of(new GrpcSettings(1, HUGE, budgetBytes, stalledMillis)),
-            Optional.of(http),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.of(memory));
+            HttpSettings.DEFAULT,
+            new MetricRegistry(),
+            stub(Scheduler.class),
+            new PluginRegistry());
+    Transport transport =
+        new GrpcPlugin(new GrpcSettings(1, HUGE, budgetBytes, stalledMillis))
+            .create(PluginContext.of(GivenSettings.NONE, log, http, memory));
     transports.add(transport);
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     address = transport.start(store, List.of(any), TransportOptions.DEFAULT).getFirst();
@@ -101,7 +105,7 @@ final class LargeMessagesTest {
     for (Socket client : clients) {
       client.close();
     }
-    transports.forEach(GrpcTransport::stop);
+    transports.forEach(Transport::stop);
   }
 
   /**

@@ -1,31 +1,40 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.authrbac;
 
-import dagger.BindsInstance;
-import dagger.Component;
 import io.cairn.authrbac.login.AuthOptions;
 import io.cairn.authrbac.login.LoginOptions;
 import io.cairn.authrbac.login.PluginLogins;
-import io.cairn.spi.auth.AccessControl;
+import io.cairn.authrbac.login.RbacAuthenticator;
+import io.cairn.authrbac.state.RbacAccess;
 import io.cairn.spi.auth.AccessPlugin;
-import io.cairn.spi.auth.Authenticator;
 import io.cairn.spi.auth.PasswordCheck;
-import io.cairn.spi.environment.EventLog;
-import io.cairn.spi.environment.Scheduler;
-import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.plugin.Settings;
 import io.cairn.spi.tls.TlsProvider;
-import jakarta.inject.Singleton;
+import java.security.SecureRandom;
 import java.util.List;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 
 /**
  * Provides etcd's users, roles and permissions. Users log in with a password, a client certificate,
  * or a token from an external issuer.
  */
 public final class RbacPlugin implements AccessPlugin {
+  private final Supplier<RandomGenerator> secrets;
+
+  /** Creates the plugin, which draws tokens and salts from the platform's secure generator. */
+  public RbacPlugin() {
+    this.secrets = SecureRandom::new;
+  }
+
+  /** Creates the plugin for a simulation, whose tokens and salts must repeat with its seed. */
+  public RbacPlugin(RandomGenerator secrets) {
+    this.secrets = () -> secrets;
+  }
+
   @Override
   public PluginDescriptor descriptor() {
     return PluginDescriptor.of(
@@ -47,40 +56,25 @@ public final class RbacPlugin implements AccessPlugin {
 
   @Override
   public Parts create(PluginContext context) {
-    LoginOptions options = new LoginOptions(context);
-    Wiring wiring =
-        DaggerRbacPlugin_Wiring.factory()
-            .create(
-                options,
-                new PluginLogins(
-                    context.all(PasswordCheck.class),
-                    options,
-                    context.scheduler(),
-                    context.time(),
-                    context.log()),
-                context.find(TlsProvider.class).orElse(TlsProvider.NONE),
-                context.scheduler(),
-                context.time(),
-                context.log());
-    return new Parts(wiring.control(), wiring.authenticator());
-  }
-
-  @Singleton
-  @Component(modules = RbacBindings.class)
-  interface Wiring {
-    AccessControl control();
-
-    Authenticator authenticator();
-
-    @Component.Factory
-    interface Factory {
-      Wiring create(
-          @BindsInstance LoginOptions options,
-          @BindsInstance PluginLogins logins,
-          @BindsInstance TlsProvider tls,
-          @BindsInstance Scheduler scheduler,
-          @BindsInstance TimeSource time,
-          @BindsInstance EventLog log);
-    }
+    LoginOptions options =
+        new AuthOptions(context.settings()).resolve().withHeapBytes(context.heapBytes());
+    PluginLogins logins =
+        new PluginLogins(
+            context.all(PasswordCheck.class),
+            options,
+            context.scheduler(),
+            context.time(),
+            context.log());
+    RbacAuthenticator authenticator =
+        new RbacAuthenticator(
+            options,
+            secrets.get(),
+            logins,
+            context.find(TlsProvider.class).orElse(TlsProvider.NONE),
+            context.scheduler(),
+            context.time(),
+            context.log());
+    // Users, roles and permissions may use a sixth of the heap.
+    return new Parts(new RbacAccess(authenticator, context.heapBytes() / 6), authenticator);
   }
 }

@@ -3,11 +3,8 @@ package io.cairn.backendmemory;
 
 import dagger.Binds;
 import dagger.Module;
-import dagger.multibindings.IntoMap;
 import dagger.multibindings.IntoSet;
-import dagger.multibindings.StringKey;
 import io.cairn.spi.plugin.Plugin;
-import io.cairn.spi.storage.StorageBackend;
 
 /** Adds the in-memory backend to a distribution. */
 @Module
@@ -16,10 +13,4 @@ public interface MemoryBackendModule {
   @Binds
   @IntoSet
   Plugin plugin(MemoryBackend backend);
-
-  /** Binds the backend under its configuration name. */
-  @Binds
-  @IntoMap
-  @StringKey(MemoryBackend.NAME)
-  StorageBackend bind(MemoryBackend backend);
 }

@@ -3,11 +3,8 @@ package io.cairn.backendrocksdb;
 
 import dagger.Binds;
 import dagger.Module;
-import dagger.multibindings.IntoMap;
 import dagger.multibindings.IntoSet;
-import dagger.multibindings.StringKey;
 import io.cairn.spi.plugin.Plugin;
-import io.cairn.spi.storage.StorageBackend;
 
 /** Offers the RocksDB backend to a distribution. */
 @Module
@@ -16,10 +13,4 @@ public interface RocksDbBackendModule {
   @Binds
   @IntoSet
   Plugin plugin(RocksDbBackend backend);
-
-  /** Binds the backend under its configuration name. */
-  @Binds
-  @IntoMap
-  @StringKey(RocksDbBackend.NAME)
-  StorageBackend bind(RocksDbBackend backend);
 }

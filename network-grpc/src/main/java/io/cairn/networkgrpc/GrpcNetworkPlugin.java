@@ -2,10 +2,13 @@
 package io.cairn.networkgrpc;
 
 import io.cairn.http2.PeerHttpEndpoints;
+import io.cairn.spi.environment.ProcessExit;
+import io.cairn.spi.environment.Rng;
 import io.cairn.spi.network.MemberNetwork;
 import io.cairn.spi.network.NetworkPlugin;
 import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.tls.TlsProvider;
 import java.net.InetAddress;
 
 /** Connects the members by gRPC. */
@@ -35,7 +38,16 @@ public final class GrpcNetworkPlugin implements NetworkPlugin {
 
   @Override
   public MemberNetwork create(PluginContext context, Options options) {
-    return new GrpcPeerNetwork(context, options, context.find(PeerHttpEndpoints.class));
+    return new GrpcPeerNetwork(
+        translate(options),
+        context.scheduler(),
+        context.time(),
+        context.get(Rng.class),
+        context.log(),
+        context.get(ProcessExit.class),
+        context.find(TlsProvider.class),
+        context.find(PeerHttpEndpoints.class),
+        context.settings().dataDirectory().resolve(GrpcPeerNetwork.KEY_FILE));
   }
 
   static PeerNetworkOptions translate(Options options) {

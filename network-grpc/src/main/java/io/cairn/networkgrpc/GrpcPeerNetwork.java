@@ -14,14 +14,10 @@ import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.network.MemberNetwork;
-import io.cairn.spi.network.NetworkOwner;
-import io.cairn.spi.network.NetworkPlugin;
-import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.tls.ListenAddress;
 import io.cairn.spi.tls.ListenAddress.Security;
 import io.cairn.spi.tls.TlsProvider;
-import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -61,7 +57,7 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
   private static final int INQUIRIES_MAX = 64;
-  private static final String KEY_FILE = "member/PEER-KEY";
+  static final String KEY_FILE = "member/PEER-KEY";
 
   private final PeerNetworkOptions options;
   private final Scheduler scheduler;
@@ -84,20 +80,9 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
   private @Nullable PeerEnvironment started;
   private boolean isStopped;
 
-  /** Creates a network that is neither bound nor started. */
-  public GrpcPeerNetwork(
-      PeerNetworkOptions options,
-      Scheduler scheduler,
-      TimeSource time,
-      Rng rng,
-      EventLog log,
-      ProcessExit exit,
-      Optional<TlsProvider> tls,
-      Optional<PeerHttpEndpoints> pages) {
-    this(options, scheduler, time, rng, log, exit, tls, pages, null);
-  }
-
-  /** Creates a network that keeps the cluster's key in {@code keyFile}. */
+  /**
+   * Creates a network that is neither bound nor started. {@code keyFile} keeps the cluster's key.
+   */
   GrpcPeerNetwork(
       PeerNetworkOptions options,
       Scheduler scheduler,
@@ -117,32 +102,6 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
     this.log = log;
     this.exit = exit;
     this.tls = new PeerTls(tls.orElse(TlsProvider.NONE));
-  }
-
-  /**
-   * Creates the network of a server whose Dagger component replaces {@link GrpcPeerNetworkModule}.
-   */
-  @Inject
-  GrpcPeerNetwork(PluginContext server, Optional<PeerPages> pages) {
-    this(
-        server,
-        server.get(NetworkPlugin.Options.class),
-        pages.map(PeerHttpEndpoints.class::cast).or(() -> server.find(PeerHttpEndpoints.class)));
-    server.get(NetworkOwner.class).adopt(this, store -> pages.ifPresent(own -> own.open(store)));
-  }
-
-  GrpcPeerNetwork(
-      PluginContext server, NetworkPlugin.Options options, Optional<PeerHttpEndpoints> pages) {
-    this(
-        GrpcNetworkPlugin.translate(options),
-        server.scheduler(),
-        server.time(),
-        server.get(Rng.class),
-        server.log(),
-        server.get(ProcessExit.class),
-        server.find(TlsProvider.class),
-        pages,
-        server.settings().dataDirectory().resolve(KEY_FILE));
   }
 
   /**

@@ -14,7 +14,6 @@ import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.tls.TlsEngines;
 import io.cairn.spi.tls.TlsProvider;
 import io.cairn.tls.TlsOptions.Credentials;
-import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,7 +51,6 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
   private volatile boolean admitsClientsAsPeers;
 
   /** Creates the provider. No file is read yet. */
-  @Inject
   public PemTlsProvider(TlsOptions options, Scheduler scheduler, EventLog log) {
     this.options = options;
     this.scheduler = scheduler;

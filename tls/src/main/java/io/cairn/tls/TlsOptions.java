@@ -1,66 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.tls;
 
-import io.cairn.spi.plugin.PluginContext;
-import jakarta.inject.Inject;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The TLS settings of a member.
  *
- * <p>This is not a record, because Dagger does not inject records.
+ * @param clients the settings for client connections
+ * @param peers the settings for peer connections
+ * @param protocols the versions and cipher suites for both kinds of connection
  */
-public final class TlsOptions {
-  private final Port clients;
-  private final Port peers;
-  private final Protocols protocols;
-
-  /** Creates the options. */
-  public TlsOptions(Port clients, Port peers, Protocols protocols) {
-    this.clients = clients;
-    this.peers = peers;
-    this.protocols = protocols;
-  }
-
-  /** Reads the options of a server. */
-  @Inject
-  public TlsOptions(PluginContext server) {
-    TlsOptions read = PemTlsPlugin.resolve(server.settings());
-    this(read.clients, read.peers, read.protocols);
-  }
-
-  /** The settings for client connections. */
-  public Port clients() {
-    return clients;
-  }
-
-  /** The settings for peer connections. */
-  public Port peers() {
-    return peers;
-  }
-
-  /** The versions and cipher suites for both kinds of connection. */
-  public Protocols protocols() {
-    return protocols;
-  }
-
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof TlsOptions options && values().equals(options.values());
-  }
-
-  @Override
-  public int hashCode() {
-    return values().hashCode();
-  }
-
-  private List<Object> values() {
-    return List.of(clients, peers, protocols);
-  }
-
+public record TlsOptions(Port clients, Port peers, Protocols protocols) {
   /**
    * The settings of one kind of connection.
    *

@@ -11,6 +11,7 @@ import io.cairn.apigrpc.GrpcTransport;
 import io.cairn.apigrpc.RawStream;
 import io.cairn.apigrpc.ScriptedStore;
 import io.cairn.apigrpc.TransportFixture;
+import io.cairn.apigrpc.Transports;
 import io.cairn.apiprotos.etcdserverpb.KVGrpc;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.PutResponse;
@@ -29,7 +30,6 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -65,8 +65,7 @@ final class RequestReaderTest {
 
   private void start(long stalledMillis) throws IOException {
     GrpcTransport started =
-        new GrpcTransport(
-            fixture.log(), Optional.of(new GrpcSettings(1, 1 << 20, 1_000_000, stalledMillis)));
+        Transports.of(fixture.log(), new GrpcSettings(1, 1 << 20, 1_000_000, stalledMillis));
     transports.add(started);
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     address = started.start(store, List.of(any), TransportOptions.DEFAULT).getFirst();

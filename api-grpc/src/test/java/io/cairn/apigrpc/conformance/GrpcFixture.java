@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc.conformance;
 
-import io.cairn.apigrpc.GrpcTransport;
+import io.cairn.apigrpc.GrpcSettings;
+import io.cairn.apigrpc.Transports;
 import io.cairn.conformancetests.transport.TransportFixture;
 import io.cairn.spi.transport.Transport;
 import io.cairn.virtualtime.VirtualLog;
-import java.util.Optional;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
@@ -26,6 +26,6 @@ public final class GrpcFixture implements TransportFixture {
 
   @Override
   public Transport transport() {
-    return new GrpcTransport(VirtualLog.SILENT, Optional.empty());
+    return Transports.of(VirtualLog.SILENT, new GrpcSettings(2, 64 << 20, 16 << 20, 10_000));
   }
 }

@@ -8,6 +8,7 @@ import io.cairn.apigrpc.GrpcSettings;
 import io.cairn.apigrpc.GrpcTransport;
 import io.cairn.apigrpc.ScriptedStore;
 import io.cairn.apigrpc.TransportFixture;
+import io.cairn.apigrpc.Transports;
 import io.cairn.apiprotos.etcdserverpb.KVGrpc;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeRequest;
@@ -33,7 +34,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -67,8 +67,7 @@ final class StreamedResponseTest {
   /** Starts the transport with a single slot. */
   private void start(long stalledMillis) throws IOException {
     GrpcTransport transport =
-        new GrpcTransport(
-            fixture.log(), Optional.of(new GrpcSettings(1, 1 << 20, 1 << 20, stalledMillis)));
+        Transports.of(fixture.log(), new GrpcSettings(1, 1 << 20, 1 << 20, stalledMillis));
     transports.add(transport);
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     address = transport.start(store, List.of(any), TransportOptions.DEFAULT).getFirst();

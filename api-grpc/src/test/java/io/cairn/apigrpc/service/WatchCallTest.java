@@ -10,6 +10,7 @@ import io.cairn.apigrpc.GrpcTransport;
 import io.cairn.apigrpc.ScriptedStore;
 import io.cairn.apigrpc.ScriptedStore.ScriptedWatch;
 import io.cairn.apigrpc.TransportFixture;
+import io.cairn.apigrpc.Transports;
 import io.cairn.apiprotos.etcdserverpb.WatchGrpc;
 import io.cairn.apiprotos.etcdserverpb.WatchRequest;
 import io.cairn.apiprotos.etcdserverpb.WatchResponse;
@@ -29,7 +30,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -51,7 +51,7 @@ final class WatchCallTest {
 
   /** The transport has memory for the events of one message. */
   private final GrpcTransport transport =
-      new GrpcTransport(fixture.log(), Optional.of(new GrpcSettings(1, 1 << 20, 1 << 20, 60_000)));
+      Transports.of(fixture.log(), new GrpcSettings(1, 1 << 20, 1 << 20, 60_000));
 
   private InetSocketAddress address = new InetSocketAddress(0);
 

@@ -13,9 +13,7 @@ import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.util.HexFormat;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
@@ -56,9 +54,8 @@ final class Passwords {
   // Guarded by this.
   private final Mac fingerprints;
 
-  Passwords(
-      LoginOptions options, Scheduler scheduler, TimeSource time, Optional<SecretSource> secrets) {
-    this.random = secrets.map(SecretSource::random).orElseGet(SecureRandom::new);
+  Passwords(LoginOptions options, Scheduler scheduler, TimeSource time, RandomGenerator secrets) {
+    this.random = secrets;
     this.cost = options.bcryptCost();
     this.time = time;
     LoginMemory memory = LoginMemory.of(options);

@@ -16,12 +16,11 @@ import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.tls.TlsProvider;
-import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,33 +37,20 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
   private final @Nullable PluginLogins plugins;
   private final RefusalLog refusals;
 
-  /** Creates an authenticator without login plugins, for modules that bind it themselves. */
-  @Inject
-  RbacAuthenticator(
-      LoginOptions options,
-      SimpleTokens simple,
-      Optional<SecretSource> secrets,
-      Scheduler scheduler,
-      TimeSource time,
-      EventLog log) {
-    this(options, simple, secrets, Optional.empty(), Optional.empty(), scheduler, time, log);
-  }
-
   /**
    * Creates an authenticator.
    *
-   * @param tls verifies the certificate of a token issuer; without it, the JDK does
+   * @param tls verifies the certificate of a token issuer
    */
   public RbacAuthenticator(
       LoginOptions options,
-      SimpleTokens simple,
-      Optional<SecretSource> secrets,
-      Optional<PluginLogins> plugins,
-      Optional<TlsProvider> tls,
+      RandomGenerator secrets,
+      PluginLogins plugins,
+      TlsProvider tls,
       Scheduler scheduler,
       TimeSource time,
       EventLog log) {
-    this.simple = simple;
+    this.simple = new SimpleTokens(options, time, secrets);
     this.tokens =
         switch (options.tokens()) {
           case LoginOptions.TokenKind.None _ -> new NoTokens();
@@ -72,14 +58,12 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
           case LoginOptions.TokenKind.Jwt jwt ->
               new JwtTokens(jwt, LoginMemory.of(options).tokens(), scheduler, time);
         };
-    this.plugins = plugins.filter(logins -> !logins.isEmpty()).orElse(null);
+    this.plugins = plugins.isEmpty() ? null : plugins;
     this.passwords = new Passwords(options, scheduler, time, secrets);
     this.issued =
         options
             .issuer()
-            .map(issuer ->
-                new IssuerTokens(
-                    issuer, options, tls.orElse(TlsProvider.NONE), scheduler, time, log))
+            .map(issuer -> new IssuerTokens(issuer, options, tls, scheduler, time, log))
             .orElse(null);
     this.refusals = new RefusalLog(log, time);
   }

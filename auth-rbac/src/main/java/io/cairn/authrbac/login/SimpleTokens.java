@@ -14,11 +14,9 @@ import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
-import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -26,7 +24,6 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
@@ -118,13 +115,8 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
   private long sweptNanos;
 
   /** Creates an empty set of tokens with the idle timeout of {@code options}. */
-  public SimpleTokens(LoginOptions options, TimeSource time) {
-    this(options, time, Optional.empty());
-  }
-
-  @Inject
-  public SimpleTokens(LoginOptions options, TimeSource time, Optional<SecretSource> secrets) {
-    this.random = secrets.map(SecretSource::random).orElseGet(SecureRandom::new);
+  public SimpleTokens(LoginOptions options, TimeSource time, RandomGenerator random) {
+    this.random = random;
     this.time = time;
     this.ttlNanos = options.idleNanos();
     this.bytesMax = LoginMemory.of(options).tokens();

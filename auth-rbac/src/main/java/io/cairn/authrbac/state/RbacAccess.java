@@ -21,7 +21,6 @@ import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.ResponseHeader;
 import io.cairn.spi.store.StoreException;
-import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.List;
 import java.util.stream.Stream;
@@ -42,12 +41,6 @@ public final class RbacAccess implements AccessControl {
 
   // Written by the apply lane, read by any thread. Each state is immutable.
   private volatile RbacState state = RbacState.empty();
-
-  /** Creates an instance whose users and roles may use a sixth of the JVM's heap. */
-  @Inject
-  public RbacAccess(IssuedTokens tokens) {
-    this(tokens, Runtime.getRuntime().maxMemory() / 6);
-  }
 
   /**
    * Creates an instance that has no users or roles.

@@ -13,9 +13,9 @@ import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,7 @@ final class PasswordsTest {
 
   private final Surroundings surroundings = new Surroundings();
   private final Passwords passwords =
-      new Passwords(OPTIONS, surroundings, surroundings, Optional.empty());
+      new Passwords(OPTIONS, surroundings, surroundings, new SecureRandom());
 
   private UserRecord user(String password) {
     String hash = passwords.hash(Caller.LOCAL, password).join();

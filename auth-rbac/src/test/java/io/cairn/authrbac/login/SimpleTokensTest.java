@@ -10,6 +10,7 @@ import io.cairn.spi.auth.LoginAuthenticator.Login;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -25,8 +26,9 @@ final class SimpleTokensTest {
   private final SimpleTokens tokens =
       new SimpleTokens(
           new LoginOptions(new TokenKind.Simple(), 300 * SECOND, LoginOptions.COST_MIN),
-          surroundings);
-  private final RbacAccess access = new RbacAccess(tokens);
+          surroundings,
+          new SecureRandom());
+  private final RbacAccess access = new RbacAccess(tokens, Long.MAX_VALUE);
   private long index = 7;
 
   @BeforeEach

@@ -10,12 +10,13 @@ import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Caller;
+import io.cairn.spi.tls.TlsProvider;
 import io.cairn.virtualtime.VirtualLog;
+import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -39,18 +40,16 @@ public final class Surroundings implements Scheduler, TimeSource {
   }
 
   AccessFixture.Pair open(LoginOptions options, PasswordCheck... checks) {
-    SimpleTokens simple = new SimpleTokens(options, this);
     RbacAuthenticator authenticator =
         new RbacAuthenticator(
             options,
-            simple,
-            Optional.empty(),
-            Optional.of(new PluginLogins(List.of(checks), options, this, this, log)),
-            Optional.empty(),
+            new SecureRandom(),
+            new PluginLogins(List.of(checks), options, this, this, log),
+            TlsProvider.NONE,
             this,
             this,
             log);
-    return new AccessFixture.Pair(new RbacAccess(authenticator), authenticator);
+    return new AccessFixture.Pair(new RbacAccess(authenticator, Long.MAX_VALUE), authenticator);
   }
 
   /** Returns a caller from {@code address}. Its call is over once {@code ended} returns true. */

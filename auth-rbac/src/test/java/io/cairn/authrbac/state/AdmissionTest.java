@@ -14,6 +14,7 @@ import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthRequest.Permission;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -35,7 +36,8 @@ final class AdmissionTest {
   private final List<Mutation> rows = new ArrayList<>();
 
   private static RbacAccess open(long bytesMax) {
-    return new RbacAccess(new SimpleTokens(LoginOptions.DEFAULT, new Surroundings()), bytesMax);
+    return new RbacAccess(
+        new SimpleTokens(LoginOptions.DEFAULT, new Surroundings(), new SecureRandom()), bytesMax);
   }
 
   private static AuthRequest grant(String key, Permission.Kind kind) {

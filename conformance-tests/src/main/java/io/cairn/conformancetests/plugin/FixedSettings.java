@@ -5,9 +5,8 @@ import com.google.common.base.Suppliers;
 import io.cairn.conformancetests.internal.Scratch;
 import io.cairn.conformancetests.internal.UsedOptions;
 import io.cairn.environment.FileDisk;
-import io.cairn.environment.GoDuration;
+import io.cairn.environment.GivenSettings;
 import io.cairn.environment.JsonEventLog;
-import io.cairn.environment.OptionValues;
 import io.cairn.environment.SplitMixRng;
 import io.cairn.environment.SystemTime;
 import io.cairn.environment.ThreadLanes;
@@ -20,7 +19,6 @@ import io.cairn.spi.plugin.Plugin;
 import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginRegistry;
 import io.cairn.spi.plugin.Settings;
-import io.cairn.spi.tls.ListenAddress;
 import io.cairn.spi.tracing.RequestTracer;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -39,7 +37,7 @@ import java.util.stream.Stream;
  * <p>An option takes the first of these values: the given one, the system property {@code
  * cairn.option.NAME} (which {@code --option} sets), its environment variable, and its default.
  */
-public final class FixedSettings implements Settings {
+public final class FixedSettings extends GivenSettings {
   private static final long CLIENT_BYTES = 64 << 20;
   private static final EventLog LOG =
       new JsonEventLog(
@@ -47,22 +45,22 @@ public final class FixedSettings implements Settings {
           EventLog.Level.WARN,
           JsonEventLog.Form.CONSOLE);
 
-  private final Map<String, Option> options = new TreeMap<>();
-  private final Map<String, String> given = new TreeMap<>();
   private final Supplier<Path> directory = Suppliers.memoize(() -> Scratch.create("cairn-member"));
 
   private FixedSettings(Plugin plugin, Map<String, String> fixed) {
+    super(plugin.options(), withEnvironment(plugin, fixed));
+  }
+
+  private static Map<String, String> withEnvironment(Plugin plugin, Map<String, String> fixed) {
+    Map<String, String> given = new TreeMap<>(fixed);
     for (Option option : plugin.options()) {
-      String name = option.name();
-      options.put(name, option);
-      Optional.ofNullable(fixed.get(name))
-          .or(() -> Optional.ofNullable(System.getProperty(UsedOptions.PROPERTY + name)))
+      Optional.ofNullable(System.getProperty(UsedOptions.PROPERTY + option.name()))
           .or(() ->
               Optional.ofNullable(System.getenv(option.variable()))
                   .filter(value -> !value.isEmpty()))
-          .ifPresent(value -> given.put(name, normalize(option, value)));
+          .ifPresent(value -> given.putIfAbsent(option.name(), value));
     }
-    fixed.keySet().forEach(this::requireDeclared);
+    return given;
   }
 
   /**
@@ -105,36 +103,6 @@ public final class FixedSettings implements Settings {
   }
 
   @Override
-  public boolean isDeclared(String name) {
-    return options.containsKey(name);
-  }
-
-  @Override
-  public boolean isGiven(String name) {
-    return given.containsKey(name);
-  }
-
-  @Override
-  public boolean isFromFile() {
-    return false;
-  }
-
-  @Override
-  public String text(String name) {
-    return OptionValues.orDefault(requireDeclared(name), given.get(name));
-  }
-
-  @Override
-  public long parseNanos(String duration) {
-    return GoDuration.parse(duration);
-  }
-
-  @Override
-  public List<ListenAddress> addresses(String name) {
-    throw new IllegalStateException("only a server can resolve the addresses of --" + name);
-  }
-
-  @Override
   public Path dataDirectory() {
     return directory.get();
   }
@@ -142,22 +110,5 @@ public final class FixedSettings implements Settings {
   @Override
   public void warn(String message, String field, String value) {
     LOG.warn(message, EventLog.field(field, value));
-  }
-
-  private static String normalize(Option option, String value) {
-    return OptionValues.normalize(option, value)
-        .orElseThrow(() ->
-            new IllegalArgumentException(
-                "the option '%s' needs a value of the type %s"
-                    .formatted(option.name(), option.type())));
-  }
-
-  private Option requireDeclared(String name) {
-    Option option = options.get(name);
-    if (option == null) {
-      throw new IllegalArgumentException(
-          "no option '%s'; there are %s".formatted(name, options.keySet()));
-    }
-    return option;
   }
 }

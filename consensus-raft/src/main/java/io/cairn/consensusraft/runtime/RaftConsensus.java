@@ -54,7 +54,6 @@ import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.store.Bytes;
-import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.io.Closeable;
 import java.io.IOException;
@@ -119,20 +118,6 @@ public final class RaftConsensus implements ForcibleConsensus, MetricSource {
   private volatile boolean isFetching;
 
   /** Creates a member without starting it. */
-  @Inject
-  public RaftConsensus(
-      ConsensusOptions options,
-      Disk disk,
-      Scheduler scheduler,
-      TimeSource time,
-      Rng rng,
-      EventLog events,
-      ProcessExit exit,
-      PeerNetwork network) {
-    this(options, RaftSizes.STANDARD, disk, scheduler, time, rng, events, exit, network);
-  }
-
-  /** Creates a member with custom size limits. Simulations use this constructor. */
   public RaftConsensus(
       ConsensusOptions options,
       RaftSizes sizes,

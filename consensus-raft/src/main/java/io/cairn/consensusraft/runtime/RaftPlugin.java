@@ -2,7 +2,6 @@
 package io.cairn.consensusraft.runtime;
 
 import io.cairn.spi.consensus.AppliedPoint;
-import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusOptions;
 import io.cairn.spi.consensus.ConsensusPlugin;
 import io.cairn.spi.consensus.StoppedMember;
@@ -16,6 +15,18 @@ import io.cairn.spi.plugin.PluginDescriptor;
 
 /** The Raft consensus plugin. It stores the log in the member's data directory. */
 public final class RaftPlugin implements ConsensusPlugin {
+  private final RaftSizes sizes;
+
+  /** Creates the plugin with the size limits of a server. */
+  public RaftPlugin() {
+    this(RaftSizes.STANDARD);
+  }
+
+  /** Creates the plugin with other size limits, for tests and simulations. */
+  public RaftPlugin(RaftSizes sizes) {
+    this.sizes = sizes;
+  }
+
   @Override
   public PluginDescriptor descriptor() {
     return PluginDescriptor.of(
@@ -31,9 +42,10 @@ public final class RaftPlugin implements ConsensusPlugin {
   }
 
   @Override
-  public Consensus create(PluginContext context, ConsensusOptions options) {
+  public RaftConsensus create(PluginContext context, ConsensusOptions options) {
     return new RaftConsensus(
         options,
+        sizes,
         context.get(Disk.class),
         context.scheduler(),
         context.time(),

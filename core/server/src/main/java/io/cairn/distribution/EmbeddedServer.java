@@ -3,7 +3,14 @@ package io.cairn.distribution;
 
 import io.cairn.client.CairnClient;
 import io.cairn.environment.FileFailure;
+import io.cairn.server.FailureContainment;
+import io.cairn.server.NettyVersion;
+import io.cairn.server.Server;
+import io.cairn.server.ServerCommand;
+import io.cairn.server.StartFailure;
+import io.cairn.server.StartedServer;
 import io.cairn.server.config.ClientOptions;
+import io.cairn.server.config.Configuration;
 import io.cairn.server.config.ServerConfig;
 import io.cairn.server.plugins.PluginException;
 import io.cairn.server.process.LogOptions;
@@ -79,7 +86,7 @@ public final class EmbeddedServer implements AutoCloseable {
    */
   public static EmbeddedServer start(Distribution distribution, String... options)
       throws StartException {
-    return start(Assembler.of(distribution), Optional.empty(), options);
+    return start(distribution, Optional.empty(), options);
   }
 
   /**
@@ -96,36 +103,35 @@ public final class EmbeddedServer implements AutoCloseable {
   public static EmbeddedServer start(
       Distribution distribution, Consumer<Throwable> onFailure, String... options)
       throws StartException {
-    return start(Assembler.of(distribution), Optional.of(onFailure), options);
-  }
-
-  /**
-   * Starts the server that a Dagger component provides; see {@link Main#run(List, Main.Assembly)}.
-   */
-  public static EmbeddedServer start(Main.Assembly assembly, String... options)
-      throws StartException {
-    return start(BoundParts.assembler(assembly), Optional.empty(), options);
+    return start(distribution, Optional.of(onFailure), options);
   }
 
   private static EmbeddedServer start(
-      Assembler assembler, Optional<Consumer<Throwable>> onFailure, String... options)
+      Distribution distribution, Optional<Consumer<Throwable>> onFailure, String... options)
       throws StartException {
-    NettyVersion.check();
-    List<String> all = Stream.concat(FREE_LOCAL_PORTS.stream(), Stream.of(options)).toList();
-    ServerConfig config;
     try {
-      config = assembler.read(all, Map.of()).resolve();
+      return start(distribution, onFailure, List.of(options));
+    } catch (StartFailure e) {
+      throw new StartException(e.getMessage(), e.getCause());
     } catch (PluginException e) {
       throw new StartException(e.getMessage(), e);
     }
+  }
+
+  private static EmbeddedServer start(
+      Distribution distribution, Optional<Consumer<Throwable>> onFailure, List<String> options)
+      throws StartException, StartFailure {
+    NettyVersion.check();
+    List<String> all = Stream.concat(FREE_LOCAL_PORTS.stream(), options.stream()).toList();
+    ServerConfig config = Configuration.read(all, Map.of(), Main.plugins(distribution)).resolve();
     EventLog log;
     try {
-      log = Main.open(config.get(LogOptions.LOG));
+      log = ServerCommand.open(config.get(LogOptions.LOG));
     } catch (IOException e) {
       throw new StartException("cannot open the log: " + FileFailure.describe(e), e);
     }
-    Main.logNotices(config.values(), log);
-    Supplier<Server> servers = () -> assembler.assembly().server(config, log);
+    ServerCommand.logNotices(config.values(), log);
+    Supplier<Server> servers = () -> Server.of(config, log);
     if (onFailure.isEmpty()) {
       return of(StartedServer.start(servers, new CompletableFuture<>()), config, Server::stop);
     }
@@ -141,7 +147,7 @@ public final class EmbeddedServer implements AutoCloseable {
     List<InetSocketAddress> bound = started.addresses();
     if (bound.isEmpty()) {
       stop.accept(server);
-      throw new StartException("the member has been permanently removed from the cluster");
+      throw new StartException("the member has been permanently removed from the cluster", null);
     }
     return new EmbeddedServer(
         server, clientUrl(config.get(ClientOptions.ADDRESSES), bound), () -> stop.accept(server));

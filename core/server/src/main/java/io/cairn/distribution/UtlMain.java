@@ -4,11 +4,10 @@ package io.cairn.distribution;
 import io.cairn.cli.Cairnutl;
 import io.cairn.cli.command.ConsoleLog;
 import io.cairn.cli.command.Terminal;
+import io.cairn.server.RestoredFounding;
+import io.cairn.server.ToolParts;
 import io.cairn.server.process.LibraryLog;
-import io.cairn.spi.storage.StorageBackend;
-import jakarta.inject.Provider;
 import java.util.List;
-import java.util.Map;
 
 /** The entry point of {@code cairnutl}. It runs the tool with a distribution's plugins. */
 public final class UtlMain {
@@ -23,20 +22,9 @@ public final class UtlMain {
   }
 
   /** Runs {@code cairnutl} with the given distribution's plugins, and exits. */
-  public static void run(List<String> arguments, Distribution distribution) {
-    run(arguments, new ToolParts(Assembler.of(distribution).plugins(), System.getenv()));
-  }
-
-  /**
-   * <b>Deprecated:</b> pass a {@link Distribution} instead. Runs the tool with {@code backends} and
-   * the other plugins on the class path, and exits.
-   */
-  public static void run(List<String> arguments, Map<String, Provider<StorageBackend>> backends) {
-    run(arguments, new ToolParts(BoundParts.forTool(backends)::withDropIns, System.getenv()));
-  }
-
   @SuppressWarnings("SystemOut") // This is a command-line tool.
-  private static void run(List<String> arguments, ToolParts parts) {
+  public static void run(List<String> arguments, Distribution distribution) {
+    ToolParts parts = new ToolParts(Main.plugins(distribution), System.getenv());
     LibraryLog.install(new ConsoleLog(System.err));
     System.exit(
         new Cairnutl(parts, new RestoredFounding(parts), new Terminal(System.out, System.err))

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Starts, stops and embeds one member.
- *
- * <p>This package must not refer to any specific plugin. Start reading at {@link
- * io.cairn.distribution.Main}, then {@link io.cairn.distribution.Server}. A {@link
- * io.cairn.distribution.Distribution} lists the plugins.
+ * What a program needs to run or embed a server. A {@link io.cairn.distribution.Distribution} lists
+ * the plugins. {@link io.cairn.distribution.Main} runs them as a process, and {@link
+ * io.cairn.distribution.EmbeddedServer} within the caller's JVM.
  */
 @NullMarked
 package io.cairn.distribution;

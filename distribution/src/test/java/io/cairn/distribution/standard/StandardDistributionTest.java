@@ -3,8 +3,6 @@ package io.cairn.distribution.standard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.BoolValue;
-import com.google.protobuf.util.JsonFormat;
 import dagger.Component;
 import io.cairn.distribution.Distribution;
 import io.cairn.operations.StandardPlugin;
@@ -55,11 +53,6 @@ final class StandardDistributionTest {
     assertThat(StandardPlugin.ALL)
         .map(StandardPlugin::module)
         .containsExactlyInAnyOrderElementsOf(Stream.of(listed).map(Class::getName).toList());
-  }
-
-  @Test
-  void programsGetProtobufsUtilitiesWithTheServer() throws Exception {
-    assertThat(JsonFormat.printer().print(BoolValue.of(true))).isEqualTo("true");
   }
 
   private static List<String> classNames(Collection<Plugin> plugins) {

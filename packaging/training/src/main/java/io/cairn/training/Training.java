@@ -3,10 +3,11 @@ package io.cairn.training;
 
 import io.cairn.distribution.Distribution;
 import io.cairn.distribution.EmbeddedServer;
-import io.cairn.distribution.Main;
 import io.cairn.distribution.StartException;
 import io.cairn.distribution.config.ConfigException;
 import io.cairn.environment.FreePorts;
+import io.cairn.server.ServerCommand;
+import io.cairn.server.plugins.Plugins;
 import io.cairn.spi.plugin.Plugin;
 import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.plugin.PluginDescriptor.Kind;
@@ -62,9 +63,11 @@ public final class Training {
     if (!training.has(Kind.CONSENSUS, "raft") && !training.canStart()) {
       System.exit(0);
     }
-    // Start through Main, so that the JVM's training data also covers Main's process setup.
-    Main.run(
+    // Start as the command does, so that the JVM's training data also covers its process setup.
+    Distribution installed = Distribution.installed();
+    ServerCommand.run(
         training.options,
+        Plugins.of(installed.plugins()).withDefaults(installed.defaults())::withDropIns,
         (_, _) -> {
           System.exit(training.exitCode());
           throw new AssertionError("System.exit has returned");

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.junit;
 
-import io.cairn.apigrpc.GrpcSettings;
-import io.cairn.apigrpc.GrpcTransportModule;
-import io.cairn.apigrpc.HttpFrontend;
 import io.cairn.kernel.Kernel;
 import io.cairn.server.config.Configuration;
 import io.cairn.server.plugins.Installed;
@@ -16,15 +13,13 @@ import io.cairn.spi.plugin.ExtensionPlugin;
 import io.cairn.spi.plugin.Plugin;
 import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginRegistry;
+import io.cairn.spi.route.MountedRoutes;
 import io.cairn.spi.route.RoutePlugin;
 import io.cairn.spi.store.StoreService;
-import io.cairn.spi.transport.Transport;
-import io.cairn.spi.transport.TransportPlugin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Runs a test's plugins in one member, with the server's own code. */
 final class LoadedPlugins {
@@ -51,20 +46,20 @@ final class LoadedPlugins {
     this.context = PluginContext.of(settings, services.toArray());
     this.requests = new RequestPlugins(context.scheduler(), context.time(), context.log());
     for (Installed each : plugins.all()) {
-      PluginContext own = PluginContext.of(settings.seenBy(each), services.toArray());
-      each.plugin().check(own.settings());
-      create(each, own)
+      each.plugin().check(settings);
+      create(each)
           .ifPresent(part ->
-              each.publish(part, own.get(MetricRegistry.class), own.get(PluginRegistry.class)));
+              each.publish(
+                  part, context.get(MetricRegistry.class), context.get(PluginRegistry.class)));
     }
   }
 
-  private Optional<? extends Extension> create(Installed installed, PluginContext own) {
+  private Optional<? extends Extension> create(Installed installed) {
     return switch (installed.plugin()) {
       case InterceptorPlugin plugin ->
-          plugin.create(own).map(part -> requests.add(installed, part));
-      case RoutePlugin plugin -> plugin.create(own).map(part -> requests.add(installed, part));
-      case ExtensionPlugin plugin -> plugin.create(own).filter(extensions::add);
+          plugin.create(context).map(part -> requests.add(installed, part));
+      case RoutePlugin plugin -> plugin.create(context).map(part -> requests.add(installed, part));
+      case ExtensionPlugin plugin -> plugin.create(context).filter(extensions::add);
       default ->
           throw new IllegalArgumentException(
               installed + " is not an interceptor, a route or an extension; use EmbeddedServer");
@@ -81,12 +76,8 @@ final class LoadedPlugins {
     return served;
   }
 
-  /** Creates a transport that also serves the routes. */
-  Transport transport(GrpcSettings settings, HttpFrontend http) {
-    Object[] services =
-        Stream.concat(Stream.of(context.log(), http), requests.routes().stream()).toArray();
-    return ((TransportPlugin) GrpcTransportModule.plugin(Optional.of(settings)))
-        .create(PluginContext.of(context.settings(), services));
+  List<MountedRoutes> routes() {
+    return requests.routes();
   }
 
   void stop() {

@@ -12,7 +12,6 @@ import io.cairn.member.MemberSettings;
 import io.cairn.member.Naming;
 import io.cairn.member.StartResult;
 import io.cairn.member.StorageSource;
-import io.cairn.spi.auth.AccessPlugin;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusOptions;
 import io.cairn.spi.environment.Disk;
@@ -68,7 +67,7 @@ final class LocalMember {
         .naming(Naming.LITERAL)
         .storage(new StorageSource("memory", true, engines::open))
         .consensus(new ConsensusSource(consensus, _ -> true, Optional.empty()))
-        .access(new AccessPlugin.Parts(plugins.access(), plugins.authenticator()));
+        .access(plugins.access());
   }
 
   /**

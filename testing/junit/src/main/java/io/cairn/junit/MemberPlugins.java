@@ -1,47 +1,46 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.junit;
 
-import dagger.BindsInstance;
-import dagger.Component;
+import io.cairn.apigrpc.GrpcPlugin;
 import io.cairn.apigrpc.GrpcSettings;
-import io.cairn.apigrpc.GrpcTransport;
-import io.cairn.apigrpc.GrpcTransportModule;
-import io.cairn.apigrpc.HttpFrontend;
-import io.cairn.apihttp.HttpApiModule;
-import io.cairn.authrbac.RbacBindings;
-import io.cairn.authrbac.login.LoginOptions;
-import io.cairn.spi.auth.AccessControl;
-import io.cairn.spi.auth.Authenticator;
-import io.cairn.spi.environment.EventLog;
-import io.cairn.spi.environment.Scheduler;
-import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.metrics.MetricRegistry;
-import jakarta.inject.Provider;
-import jakarta.inject.Singleton;
+import io.cairn.apihttp.HttpPlugin;
+import io.cairn.authrbac.RbacPlugin;
+import io.cairn.environment.GivenSettings;
+import io.cairn.spi.auth.AccessPlugin;
+import io.cairn.spi.plugin.Plugin;
+import io.cairn.spi.plugin.PluginContext;
+import io.cairn.spi.route.MountedRoutes;
+import io.cairn.spi.transport.Transport;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
-/** The plugins of a member. The API and access control are the same as in a server. */
-@Singleton
-@Component(modules = {GrpcTransportModule.class, HttpApiModule.class, RbacBindings.class})
-interface MemberPlugins {
-  AccessControl access();
+/**
+ * Creates a member's access control and API from the plugins that a server uses.
+ *
+ * @param services what the member offers to its plugins
+ */
+record MemberPlugins(List<Object> services) {
+  private static final GrpcSettings GRPC = new GrpcSettings(1, 16 << 20, 16 << 20, 10_000);
 
-  Authenticator authenticator();
+  AccessPlugin.Parts access() {
+    RbacPlugin rbac = new RbacPlugin();
+    // The passwords of a test need no protection.
+    return rbac.create(context(rbac, Map.of("bcrypt-cost", "4"), List.of()));
+  }
 
-  HttpFrontend http();
+  /** Creates a transport, which opens no port until it is started. */
+  Transport transport(List<MountedRoutes> routes) {
+    HttpPlugin http = new HttpPlugin();
+    GrpcPlugin grpc = new GrpcPlugin(GRPC);
+    Stream<?> frontend = http.create(context(http, Map.of(), List.of())).stream();
+    return grpc.create(context(grpc, Map.of(), Stream.concat(frontend, routes.stream()).toList()));
+  }
 
-  /** Provides the gRPC transport lazily. No port is opened until the transport is started. */
-  Provider<GrpcTransport> transport();
-
-  /** Creates the component for one run of a member. */
-  @Component.Factory
-  interface Factory {
-    /** Creates a component that uses the member's own clock and lanes. */
-    MemberPlugins create(
-        @BindsInstance Scheduler scheduler,
-        @BindsInstance TimeSource time,
-        @BindsInstance EventLog log,
-        @BindsInstance LoginOptions logins,
-        @BindsInstance GrpcSettings settings,
-        @BindsInstance MetricRegistry metrics);
+  /** Returns the context of a plugin. {@code parts} take precedence over the services. */
+  PluginContext context(Plugin plugin, Map<String, String> options, List<?> parts) {
+    return PluginContext.of(
+        new GivenSettings(plugin.options(), options),
+        Stream.concat(parts.stream(), services.stream()).toArray());
   }
 }

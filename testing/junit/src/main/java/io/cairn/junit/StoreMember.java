@@ -3,10 +3,9 @@ package io.cairn.junit;
 
 import static io.cairn.junit.LocalMember.name;
 
-import io.cairn.apigrpc.GrpcSettings;
-import io.cairn.authrbac.login.LoginOptions;
 import io.cairn.consensusraft.log.LogCompactor;
 import io.cairn.consensusraft.runtime.RaftConsensus;
+import io.cairn.consensusraft.runtime.RaftPlugin;
 import io.cairn.consensusraft.runtime.RaftSizes;
 import io.cairn.consensusraft.wal.WalOptions;
 import io.cairn.environment.SplitMixRng;
@@ -26,6 +25,7 @@ import io.cairn.spi.environment.ProcessExit;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.metrics.MetricRegistry;
 import io.cairn.spi.plugin.PluginRegistry;
 import io.cairn.spi.store.Reason;
@@ -40,6 +40,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -92,16 +93,6 @@ final class StoreMember {
   private static final KernelOptions.Memory MEMORY = new KernelOptions.Memory(512 << 10, 512 << 10);
   private static final KernelOptions.Flush FLUSH =
       new KernelOptions.Flush(10_000, 2 << 20, FLUSH_MILLIS, 32 << 20, 8 << 20);
-  private static final GrpcSettings GRPC = new GrpcSettings(1, 16 << 20, 16 << 20, 10_000);
-
-  /**
-   * The login options. They use the lowest bcrypt cost, because test passwords need no protection.
-   */
-  private static final LoginOptions LOGINS =
-      new LoginOptions(
-          new LoginOptions.TokenKind.Simple(),
-          LoginOptions.DEFAULT.idleNanos(),
-          LoginOptions.COST_MIN);
 
   /** The environment that the members of a store share. */
   record World(
@@ -252,20 +243,18 @@ final class StoreMember {
     LocalNetwork.Endpoint endpoint = world.network().endpoint(scheduler);
     MetricRegistry metrics = new MetricRegistry();
     MemberPlugins parts =
-        DaggerMemberPlugins.factory().create(scheduler, world.time(), log, LOGINS, GRPC, metrics);
-    Optional<LoadedPlugins> plugins =
-        world
-            .plugins()
-            .load(
-                List.of(
-                    log,
-                    scheduler,
-                    world.time(),
-                    rng.split("plugins"),
-                    disk,
-                    exit,
-                    metrics,
-                    new PluginRegistry()));
+        new MemberPlugins(
+            List.of(
+                log,
+                scheduler,
+                world.time(),
+                rng.split("plugins"),
+                disk,
+                exit,
+                new ClientMemory(Runtime.getRuntime().maxMemory() / 3, System::nanoTime, log),
+                metrics,
+                new PluginRegistry()));
+    Optional<LoadedPlugins> plugins = world.plugins().load(parts.services());
     Kernel.Environment environment =
         new Kernel.Environment(
             scheduler,
@@ -277,18 +266,11 @@ final class StoreMember {
             KernelOptions.Warnings.NONE,
             world.leaseTime(),
             SpareMemory.NONE);
+    RaftPlugin plugin = new RaftPlugin(SIZES);
+    List<Object> raftServices =
+        List.of(lanes.by(world.raftTime()), world.raftTime(), rng.split("raft"), endpoint);
     Function<ConsensusOptions, Consensus> raft =
-        options ->
-            new RaftConsensus(
-                options,
-                SIZES,
-                disk,
-                lanes.by(world.raftTime()),
-                world.raftTime(),
-                rng.split("raft"),
-                log,
-                exit,
-                endpoint);
+        options -> plugin.create(parts.context(plugin, Map.of(), raftServices), options);
     MemberComponent component =
         LocalMember.builder(environment, disk, engines, raft, parts)
             .settings(LocalMember.settings(number, world.members(), LOG))
@@ -383,9 +365,7 @@ final class StoreMember {
       throw new IllegalStateException(name(number) + " is stopped; heal() starts it again");
     }
     Transport started =
-        now.plugins()
-            .map(each -> each.transport(GRPC, now.parts().http()))
-            .orElseGet(now.parts().transport()::get);
+        now.parts().transport(now.plugins().map(LoadedPlugins::routes).orElse(List.of()));
     releasePort();
     InetSocketAddress bound =
         started.start(service, List.of(wanted), TransportOptions.DEFAULT).getFirst();

@@ -15,7 +15,7 @@ record WantedPlugins(List<Class<? extends Plugin>> types, List<String> options) 
     if (equals(NONE)) {
       return Optional.empty();
     }
-    if (WantedPlugins.class.getResource("/io/cairn/distribution/Server.class") == null) {
+    if (WantedPlugins.class.getResource("/io/cairn/server/Server.class") == null) {
       throw new IllegalStateException(
           "a store with plugins needs the dependency io.cairn:cairn-server");
     }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.junit;
 
-import io.cairn.apigrpc.GrpcSettings;
-import io.cairn.authrbac.login.LoginOptions;
 import io.cairn.conformancetests.consensus.ConsensusFixture;
 import io.cairn.conformancetests.consensus.SharedSurroundings;
 import io.cairn.conformancetests.consensus.Surroundings;
@@ -24,7 +22,6 @@ import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Probe;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.metrics.MetricRegistry;
 import io.cairn.spi.store.Member;
 import io.cairn.spi.tracing.RequestTracer;
 import java.util.ArrayList;
@@ -46,12 +43,6 @@ public final class Members {
           new LogCompactor.Kept(2, 1, 1 << 20, 4 << 10),
           4 << 10,
           8);
-
-  private static final LoginOptions LOGINS =
-      new LoginOptions(
-          new LoginOptions.TokenKind.Simple(),
-          LoginOptions.DEFAULT.idleNanos(),
-          LoginOptions.COST_MIN);
 
   private final Threads threads;
   private final LocalNetwork network = new LocalNetwork();
@@ -154,10 +145,7 @@ public final class Members {
             KernelOptions.Warnings.NONE,
             threads,
             _ -> 1 << 20);
-    var grpc = new GrpcSettings(1, 1 << 20, 1 << 20, 10_000);
-    MemberPlugins plugins =
-        DaggerMemberPlugins.factory()
-            .create(threads, threads, Threads.LOG, LOGINS, grpc, new MetricRegistry());
+    MemberPlugins plugins = new MemberPlugins(List.of(threads, Threads.LOG));
     return LocalMember.builder(
             environment,
             disk,

@@ -27,11 +27,6 @@ import java.util.function.BiPredicate;
  * below {@code planted.io.cairn} are judged by the very same rules.
  */
 final class ModuleRules {
-  /**
-   * The package that keeps the old names of moved classes, for compatibility with released
-   * programs.
-   */
-  private static final String FORMER = "io.cairn.consensusraft.network";
 
   /** The modules that may refer to plugins, because their purpose is to select plugins. */
   private static final Set<String> ASSEMBLERS =
@@ -74,10 +69,7 @@ final class ModuleRules {
 
   static final ArchRule PLUGINS_KNOW_ONLY_THE_SPI =
       classes()
-          .that(
-              describe(
-                  "belong to a plugin and are no former names",
-                  type -> isPlugin(moduleNameOf(type)) && !FORMER.equals(type.getPackageName())))
+          .that(describe("belong to a plugin", type -> isPlugin(moduleNameOf(type))))
           .should(
               dependOnlyOnModulesWhere(
                   "are the SPI, or are shared by modules that speak gRPC",
@@ -91,8 +83,6 @@ final class ModuleRules {
                   "neither assemble nor are plugins",
                   type ->
                       !isPlugin(moduleNameOf(type)) && !ASSEMBLERS.contains(moduleNameOf(type))))
-          .and()
-          .haveNameNotMatching(".*\\.distribution\\.HttpModule(_.*)?") // A former name.
           .should(dependOnlyOnModulesWhere("are not plugins", (from, to) -> !isPlugin(to)))
           .because("what is chosen by configuration must not be wired in by name");
 

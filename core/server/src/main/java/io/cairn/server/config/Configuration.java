@@ -42,21 +42,8 @@ public final class Configuration implements Settings {
   private final List<Notice> notices;
   private final boolean fromFile;
 
-  /** Whether a foreign plugin reads this object; see {@link #seenBy}. */
-  private final boolean isForeign;
-
   private Configuration(
       OptionTable table, Map<String, String> given, List<Notice> notices, boolean fromFile) {
-    this(table, given, notices, fromFile, false);
-  }
-
-  private Configuration(
-      OptionTable table,
-      Map<String, String> given,
-      List<Notice> notices,
-      boolean fromFile,
-      boolean isForeign) {
-    this.isForeign = isForeign;
     this.table = table;
     this.given = given;
     this.notices = notices;
@@ -168,27 +155,11 @@ public final class Configuration implements Settings {
     return table.plugins();
   }
 
-  /**
-   * Returns a copy of this configuration for a different set of plugins. Any additional options
-   * that these plugins declare take their default values.
-   */
-  public Configuration forPlugins(Plugins others) {
-    return new Configuration(new OptionTable(others), given, new ArrayList<>(), fromFile);
-  }
-
   /** Returns a copy in which an option has {@code value}, unless the operator has set it. */
   public Configuration withDefault(String name, String value) {
     Map<String, String> values = new LinkedHashMap<>(given);
     values.putIfAbsent(name, value);
     return new Configuration(table, values, notices, fromFile);
-  }
-
-  /**
-   * Returns the values for a plugin. If a foreign plugin and Cairn have an option of the same name,
-   * the plugin gets the operator's value, and Cairn gets its default.
-   */
-  public Configuration seenBy(Installed plugin) {
-    return new Configuration(table, given, notices, fromFile, plugin.isForeign());
   }
 
   /**
@@ -287,7 +258,6 @@ public final class Configuration implements Settings {
   /** Messages about the sources of the configuration, and about options that have no effect. */
   public List<Notice> notices() {
     List<Notice> all = new ArrayList<>(notices);
-    all.addAll(table.notices());
     ignoredByReason()
         .forEach((reason, options) ->
             all.add(
@@ -330,7 +300,7 @@ public final class Configuration implements Settings {
 
   private void check(Installed plugin) {
     try {
-      plugin.plugin().check(seenBy(plugin));
+      plugin.plugin().check(this);
     } catch (ConfigException | IllegalArgumentException e) {
       throw e;
     } catch (RuntimeException | LinkageError e) {
@@ -370,15 +340,11 @@ public final class Configuration implements Settings {
 
   @Override
   public boolean isGiven(String name) {
-    return given.containsKey(name) && (isForeign || table.findCeded(name) == null);
+    return given.containsKey(name);
   }
 
   @Override
   public String text(String name) {
-    Option ceded = table.findCeded(name);
-    if (ceded != null && !isForeign) {
-      return ceded.defaultValue();
-    }
     Option option = table.find(name);
     if (option == null) {
       throw new IllegalArgumentException("there is no option '" + name + "'");

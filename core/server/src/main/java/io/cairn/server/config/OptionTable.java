@@ -58,9 +58,6 @@ final class OptionTable {
   private final Map<String, Option> byName = new LinkedHashMap<>();
   private final Map<String, Installed> owners = new HashMap<>();
 
-  /** The options of Cairn whose names belong to foreign plugins. */
-  private final Map<String, Option> ceded = new LinkedHashMap<>();
-
   /**
    * Collects the options.
    *
@@ -103,12 +100,7 @@ final class OptionTable {
   private void declare(Option option, Installed plugin) {
     String name = option.name();
     Option earlier = byName.put(name, option);
-    if (earlier != null
-        && plugin.isForeign()
-        && isOwn(earlier)
-        && !ReservedOptions.contains(name)) {
-      ceded.put(name, earlier);
-    } else if (earlier != null || SILENTLY_IGNORED.contains(name) || HELP.contains(name)) {
+    if (earlier != null || SILENTLY_IGNORED.contains(name) || HELP.contains(name)) {
       throw new PluginException(
           "%s declares the option --%s, which belongs to %s; give it a name that begins with 'plugin-%s-'"
               .formatted(
@@ -155,26 +147,6 @@ final class OptionTable {
   /** Returns the option with the given name, or null if there is none. */
   @Nullable Option find(String name) {
     return byName.get(name);
-  }
-
-  /** Returns Cairn's option of this name if a foreign plugin has the name, or else null. */
-  @Nullable Option findCeded(String name) {
-    return ceded.get(name);
-  }
-
-  /** Warns of each option of Cairn that cannot be set. */
-  List<Configuration.Notice> notices() {
-    return ceded.keySet().stream()
-        .map(name ->
-            new Configuration.Notice(
-                true,
-                ("%s has an option with the name of one of Cairn's, which therefore keeps its"
-                        + " default; to set both, give the plugin's option a name that begins with"
-                        + " 'plugin-'")
-                    .formatted(owners.get(name)),
-                "option",
-                "--" + name))
-        .toList();
   }
 
   /** Returns a clause that names the missing plugin of an unknown option, or an empty string. */

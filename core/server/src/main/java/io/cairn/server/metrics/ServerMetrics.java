@@ -8,7 +8,6 @@ import io.cairn.server.config.ServerConfig;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.metrics.MetricRegistry;
-import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.storage.StorageEngine;
 import io.opentelemetry.api.GlobalOpenTelemetry;
 import io.opentelemetry.api.OpenTelemetry;
@@ -16,7 +15,6 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 
 /** All metrics of one server. */
 @ThreadSafe
@@ -29,17 +27,10 @@ public final class ServerMetrics implements AutoCloseable {
   /** Guarded by this. */
   private final List<OpenTelemetryMetrics> published = new ArrayList<>();
 
-  /**
-   * Registers metrics for the process and its lanes, and the distribution's additional metric
-   * sources.
-   */
+  /** Registers metrics for the process and its lanes. */
   @Inject
   public ServerMetrics(
-      ServerConfig config,
-      MetricRegistry registry,
-      Set<MetricSource> further,
-      ThreadLanes lanes,
-      TimeSource time) {
+      ServerConfig config, MetricRegistry registry, ThreadLanes lanes, TimeSource time) {
     this.member = config.name();
     this.registry = registry;
     this.engines = new EngineMetrics(time);
@@ -50,7 +41,6 @@ public final class ServerMetrics implements AutoCloseable {
     registry.add(new FeatureMetrics(config.get(FeatureGates.ALL)));
     registry.add(new LaneMetrics(lanes));
     registry.add(engines);
-    further.forEach(registry::add);
   }
 
   /** Wraps the engine to measure its calls. */

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.server.plugins;
 
-import static io.cairn.spi.environment.EventLog.field;
-
-import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.plugin.Extension;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -23,26 +20,23 @@ import java.util.stream.Collectors;
  * look-up. If it fails for that reason, it is tried again after another extension has been created.
  */
 public final class Extensions {
-  /** A look-up that found nothing. */
-  private record Miss(Installed plugin, Class<?> type) {}
+  /** A look-up by a plugin that was being created, with what it found. */
+  private record Lookup(Installed plugin, Class<?> type, List<?> found) {}
 
   /** A failure to create an extension, with the number of plugins that were done at that time. */
   private record Failure(PluginException cause, int done) {}
 
   private final List<Installed> plugins;
   private final Function<Installed, Optional<Extension>> factory;
-  private final EventLog log;
   private final Map<String, Optional<Extension>> done = new LinkedHashMap<>();
   private final List<Installed> inProgress = new ArrayList<>();
-  private final List<Miss> misses = new ArrayList<>();
+  private final List<Lookup> lookups = new ArrayList<>();
   private final Map<String, Failure> postponed = new TreeMap<>();
 
   /** Creates nothing yet. {@code factory} reports a failure as a {@link PluginException}. */
-  public Extensions(
-      List<Installed> plugins, Function<Installed, Optional<Extension>> factory, EventLog log) {
+  public Extensions(List<Installed> plugins, Function<Installed, Optional<Extension>> factory) {
     this.plugins = plugins;
     this.factory = factory;
-    this.log = log;
   }
 
   /** Returns the extensions of a type. Each comes after the extensions that it has found. */
@@ -58,9 +52,9 @@ public final class Extensions {
     } while (done.size() > before);
     List<T> found = created(type);
     if (inProgress.isEmpty()) {
-      reportMisses();
-    } else if (found.isEmpty()) {
-      misses.add(new Miss(inProgress.getLast(), type));
+      requireCompleteLookups();
+    } else {
+      lookups.add(new Lookup(inProgress.getLast(), type, found));
     }
     return found;
   }
@@ -78,7 +72,9 @@ public final class Extensions {
     try {
       done.put(plugin.name(), factory.apply(plugin));
     } catch (PluginException e) {
-      boolean hasMissed = misses.removeIf(miss -> miss.plugin().equals(plugin));
+      boolean hasMissed =
+          lookups.stream().anyMatch(each -> each.plugin().equals(plugin) && each.found().isEmpty());
+      lookups.removeIf(each -> each.plugin().equals(plugin));
       boolean isOutermost = inProgress.size() == 1;
       if (!hasMissed || (isOutermost && postponed.isEmpty())) {
         throw e;
@@ -101,27 +97,35 @@ public final class Extensions {
   private <T> List<T> created(Class<T> type) {
     return done.values().stream()
         .flatMap(Optional::stream)
-        // A proxy lacks the types that only the plugin's own class loader knows.
-        .map(part -> type.isInstance(part) ? part : ContextSwitch.unwrap(part))
+        .map(part -> as(type, part))
         .filter(type::isInstance)
         .map(type::cast)
         .toList();
   }
 
-  private void reportMisses() {
-    for (Miss miss : misses) {
+  /** A proxy lacks the types that only the plugin's own class loader knows. */
+  private static Object as(Class<?> type, Extension part) {
+    return type.isInstance(part) ? part : ContextSwitch.unwrap(part);
+  }
+
+  /** An extension that has overlooked another must not run as if that one were absent. */
+  @SuppressWarnings("ReferenceEquality") // The parts of two plugins may be equal.
+  private void requireCompleteLookups() {
+    for (Lookup lookup : lookups) {
       done.forEach((name, part) -> {
-        if (!name.equals(miss.plugin().name())
-            && part.map(ContextSwitch::unwrap).filter(miss.type()::isInstance).isPresent()) {
-          log.warn(
-              "an extension did not find another one, which was itself looking for an extension;"
-                  + " if it needs that one, it must use PluginContext.get",
-              field("extension", miss.plugin().name()),
-              field("type", miss.type().getName()),
-              field("provided-by", name));
+        if (!name.equals(lookup.plugin().name())
+            && part.map(each -> as(lookup.type(), each))
+                .filter(each ->
+                    lookup.type().isInstance(each)
+                        && lookup.found().stream().noneMatch(found -> found == each))
+                .isPresent()) {
+          throw new PluginException(
+              ("%s did not find the %s of '%s', which was itself looking for an extension; make it"
+                      + " use PluginContext.get, or give it a name that sorts before '%s'")
+                  .formatted(lookup.plugin(), lookup.type().getName(), name, name));
         }
       });
     }
-    misses.clear();
+    lookups.clear();
   }
 }

@@ -32,12 +32,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A plugin that has passed its checks.
  *
- * @param name the name by which options choose the plugin
  * @param source the plugin's jar, or the plugin's class if there is no jar
  * @param isDropIn whether an operator has added the plugin
  */
 public record Installed(
-    String name,
     Plugin plugin,
     PluginDescriptor descriptor,
     List<Option> options,
@@ -77,8 +75,7 @@ public record Installed(
               .formatted(ContextSwitch.unwrap(plugin).getClass().getName(), source),
           e);
     }
-    Installed installed =
-        new Installed(descriptor.name(), plugin, descriptor, options, source, isDropIn);
+    Installed installed = new Installed(plugin, descriptor, options, source, isDropIn);
     if (descriptor.spiVersion() != PluginDescriptor.SPI_VERSION) {
       throw new PluginException(
           ("%s was built for version %d of the plugin interface, but this server has "
@@ -107,9 +104,9 @@ public record Installed(
         : null;
   }
 
-  /** Returns a copy of this record with a different plugin name. */
-  public Installed named(String other) {
-    return new Installed(other, plugin, descriptor, options, source, isDropIn);
+  /** The name by which options choose the plugin. */
+  public String name() {
+    return descriptor.name();
   }
 
   /** The plugin's own class. {@link #plugin} may be a proxy. */
@@ -119,7 +116,7 @@ public record Installed(
 
   /** Whether {@code given} is this plugin's name, or the artifact id of its jar. */
   boolean isCalled(String given) {
-    return name.equals(given)
+    return name().equals(given)
         || source.matches("(.*/)?" + Pattern.quote(given) + "-\\d[^/]*\\.jar");
   }
 
@@ -134,7 +131,7 @@ public record Installed(
       metrics.add((MetricSource) ContextSwitch.unwrap(part), source);
     }
     if (part instanceof HealthCheck check) {
-      registry.addCheck(name, check);
+      registry.addCheck(name(), check);
     }
   }
 
@@ -157,6 +154,6 @@ public record Installed(
   /** Names the plugin and its jar, for messages. */
   @Override
   public String toString() {
-    return "the plugin '" + name + "' in '" + source + "'";
+    return "the plugin '" + name() + "' in '" + source + "'";
   }
 }

@@ -87,11 +87,6 @@ public final class Plugins {
     return found.values().stream().<Plugin>map(ServiceLoader.Provider::get).toList();
   }
 
-  /** Returns these plugins plus {@code plugin}. */
-  public Plugins with(Installed plugin) {
-    return new Plugins(Stream.concat(all.stream(), Stream.of(plugin)), directories, defaults);
-  }
-
   /** Returns these plugins with the defaults that a distribution names, in its order. */
   public Plugins withDefaults(List<String> names) {
     return new Plugins(all.stream(), directories, names);
@@ -193,7 +188,6 @@ public final class Plugins {
     List<Installed> candidates = candidates(choice);
     List<String> names = candidates.stream().map(Installed::name).toList();
     if (!name.isEmpty() && !names.contains(name)) {
-      // Keep this wording, because programs that have already been released depend on it.
       throw new PluginException(
           "no %s '%s'; there are %s".formatted(choice.noun(), TypedText.name(name), names));
     }

@@ -36,7 +36,7 @@ final class AuditFloodTest {
   private static final What PUT = What.of("Put", KeyRange.single(Bytes.utf8("key")));
 
   private final ByteArrayOutputStream file = new ByteArrayOutputStream();
-  private final RbacAccess access = new RbacAccess(new NoTokens());
+  private final RbacAccess access = new RbacAccess(new NoTokens(), Long.MAX_VALUE);
   private final AuditLog log =
       new AuditLog(
           file,

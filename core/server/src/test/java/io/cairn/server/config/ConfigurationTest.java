@@ -36,7 +36,7 @@ final class ConfigurationTest {
 
     assertThat(config.name()).isEqualTo("default");
     assertThat(config.dataDir()).isEqualTo(Path.of("default.etcd"));
-    assertThat(config.backend()).isEqualTo("rocksdb");
+    assertThat(config.values().text("backend")).isEqualTo("rocksdb");
     assertThat(config.get(ClientOptions.ADDRESSES))
         .containsExactly(
             new ListenAddress(

@@ -1,18 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.server.plugins;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cairn.environment.JsonEventLog;
-import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.plugin.Extension;
 import io.cairn.spi.plugin.ExtensionPlugin;
 import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.plugin.PluginDescriptor.Kind;
-import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -46,12 +42,8 @@ final class ExtensionsTest {
   }
 
   private final List<Installed> plugins = new ArrayList<>();
-  private final ByteArrayOutputStream log = new ByteArrayOutputStream();
   private final Extensions extensions =
-      new Extensions(
-          plugins,
-          each -> ((Named) each.plugin()).create(),
-          new JsonEventLog(List.of(log), EventLog.Level.WARN, JsonEventLog.Form.CONSOLE));
+      new Extensions(plugins, each -> ((Named) each.plugin()).create());
 
   @ParameterizedTest
   @CsvSource({"a,b,c", "a,c,b", "b,a,c", "b,c,a", "c,a,b", "c,b,a"})
@@ -62,7 +54,6 @@ final class ExtensionsTest {
 
     assertThat(extensions.all(Extension.class))
         .containsExactly(new Bottom(), new Middle(), new Top());
-    assertThat(log.size()).isZero();
   }
 
   @Test
@@ -75,12 +66,22 @@ final class ExtensionsTest {
   }
 
   @Test
-  void optionalLookUpThatCameTooEarlyIsLogged() {
+  void optionalLookUpThatCameTooEarlyFails() {
     add("egg", new Bottom(), () -> require(Top.class));
     add("hen", new Top(), () -> assertThat(extensions.all(Bottom.class)).isEmpty());
 
-    assertThat(extensions.all(Extension.class)).hasSize(2);
-    assertThat(log.toString(UTF_8)).contains("hen", "egg", "Bottom");
+    assertThatThrownBy(() -> extensions.all(Extension.class))
+        .hasMessageContainingAll("'hen'", "'egg'", "Bottom");
+  }
+
+  @Test
+  void lookUpThatFoundOnlySomeFails() {
+    add("a", new Bottom(), () -> extensions.all(Middle.class));
+    add("b", new Bottom(), () -> {});
+    add("c", new Top(), () -> assertThat(extensions.all(Bottom.class)).hasSize(1));
+
+    assertThatThrownBy(() -> extensions.all(Extension.class))
+        .hasMessageContainingAll("'c'", "'a'", "Bottom");
   }
 
   private void require(Class<?> type) {

@@ -75,7 +75,7 @@ public final class StoreModel {
    * the same state, even after recovery or a snapshot. {@link OrderedCheck} also checks the
    * production code's decisions against an independent model, {@link #rights}.
    */
-  private final RbacAccess access = new RbacAccess(new ForgottenTokens());
+  private final RbacAccess access = new RbacAccess(new ForgottenTokens(), Long.MAX_VALUE);
 
   private final Map<Bytes, Bytes> accessRows = new TreeMap<>();
   private Rights rights = Rights.NONE;

@@ -2,7 +2,9 @@
 package io.cairn.simulator.cluster;
 
 import io.cairn.archive.archiver.ArchiveOptions;
+import io.cairn.authrbac.RbacPlugin;
 import io.cairn.conformancetests.consensus.Surroundings;
+import io.cairn.environment.GivenSettings;
 import io.cairn.kernel.Kernel;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.directory.Repairs;
@@ -28,9 +30,11 @@ import io.cairn.spi.environment.Rng;
 import io.cairn.spi.environment.Scale;
 import io.cairn.spi.network.MemberNetwork;
 import io.cairn.spi.plugin.HealthCheck;
+import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.store.Member;
 import io.cairn.spi.tracing.RequestTracer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -127,7 +131,11 @@ public final class SimulatedServer implements MemberHost {
       MemberNetwork network,
       Naming naming,
       Optional<StartResult.Restart> previous) {
-    SimulatedAccess access = SimulatedAccess.of(life, rng.split("access"));
+    RbacPlugin rbac = new RbacPlugin(rng.split("access")::next);
+    // There is nothing to protect, so passwords are cheap. Tokens expire within a run.
+    Map<String, String> logins = Map.of("bcrypt-cost", "4", "auth-token-ttl", "1");
+    AccessPlugin.Parts access =
+        rbac.create(PluginContext.of(new GivenSettings(rbac.options(), logins), life));
     MemberSettings.Log log =
         new MemberSettings.Log(
             knobs.heartbeatMillis(),
@@ -161,7 +169,7 @@ public final class SimulatedServer implements MemberHost {
                 owner.consensus(
                     new Surroundings(
                         disk, life, life, rng.split("consensus"), life, life, network)))
-            .access(new AccessPlugin.Parts(access.control(), access.authenticator()))
+            .access(access)
             .host(this)
             .build()
             .member();

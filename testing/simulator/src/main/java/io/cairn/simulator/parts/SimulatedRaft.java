@@ -5,8 +5,10 @@ import io.cairn.conformancetests.consensus.ConsensusFixture;
 import io.cairn.consensusraft.core.CoreObserver;
 import io.cairn.consensusraft.log.LogCompactor;
 import io.cairn.consensusraft.runtime.RaftConsensus;
+import io.cairn.consensusraft.runtime.RaftPlugin;
 import io.cairn.consensusraft.runtime.RaftSizes;
 import io.cairn.consensusraft.wal.WalOptions;
+import io.cairn.environment.GivenSettings;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.ConsensusException;
@@ -16,6 +18,7 @@ import io.cairn.spi.consensus.Proposal;
 import io.cairn.spi.consensus.SnapshotSink;
 import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.plugin.PluginContext;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -55,16 +58,18 @@ final class SimulatedRaft implements ForcibleConsensus, KnownLog, CoreInside {
             APPENDS_IN_MEMORY * knobs.appendBytes());
     return (options, surroundings) ->
         new SimulatedRaft(
-            new RaftConsensus(
-                options,
-                sizes,
-                surroundings.disk(),
-                surroundings.scheduler(),
-                surroundings.time(),
-                surroundings.rng(),
-                surroundings.events(),
-                surroundings.exit(),
-                surroundings.network()));
+            new RaftPlugin(sizes)
+                .create(
+                    PluginContext.of(
+                        GivenSettings.NONE,
+                        surroundings.disk(),
+                        surroundings.scheduler(),
+                        surroundings.time(),
+                        surroundings.rng(),
+                        surroundings.events(),
+                        surroundings.exit(),
+                        surroundings.network()),
+                    options));
   }
 
   @Override

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cairn.conformancetests.consensus.ConsensusFixture;
 import io.cairn.conformancetests.consensus.Surroundings;
 import io.cairn.consensusraft.runtime.RaftConsensus;
+import io.cairn.consensusraft.runtime.RaftSizes;
 import io.cairn.simulator.run.Swarm;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusOptions;
@@ -23,6 +24,7 @@ final class ChosenPartsTest {
     public Consensus member(ConsensusOptions options, Surroundings surroundings) {
       return new RaftConsensus(
           options,
+          RaftSizes.STANDARD,
           surroundings.disk(),
           surroundings.scheduler(),
           surroundings.time(),
