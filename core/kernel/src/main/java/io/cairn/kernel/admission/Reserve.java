@@ -18,9 +18,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides who may use the space above a limit. A prefix with the share <i>s</i> of the store may
- * create keys until 1 − <i>s</i> of the reserve is used, and replace keys until 1 − <i>s</i>/2 is.
- * So what fills the store stops first, and can still be cleaned up.
+ * Decides who may use the reserve, which is the space above a limit. The larger a prefix is, the
+ * more of the reserve it must leave to the others. A prefix that holds 80% of the store may create
+ * keys until 20% of the reserve is used, and replace keys until 60% is. So what fills the store
+ * stops first, and can still be cleaned up.
  */
 @OnLane("admission")
 final class Reserve {
@@ -44,14 +45,16 @@ final class Reserve {
    * This method may make a pass over the key index.
    *
    * @param used how much of the reserve would be used after the write
-   * @param size that of the reserve
+   * @param size the size of the reserve
    */
   Optional<Share> findRefusal(Operation write, long used, long size) {
     try (StateView view = StateView.pin(statePublisher)) {
       for (PutRequest put : puts(write).toList()) {
         Share share = sharesIn(view).shareOf(put.key());
-        boolean replaces = view.keys().get(put.key(), IndexReader.LATEST) != null;
-        if (used >= size * (1 - (replaces ? share.part() / 2 : share.part()))) {
+        boolean createsKey = view.keys().get(put.key(), IndexReader.LATEST) == null;
+        double partLeftToOthers = createsKey ? share.part() : share.part() / 2;
+        double usable = size * (1 - partLeftToOthers);
+        if (used >= usable) {
           return Optional.of(share);
         }
       }

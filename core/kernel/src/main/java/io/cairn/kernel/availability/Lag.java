@@ -10,10 +10,13 @@ final class Lag {
   private long waited;
   private long took;
 
-  /** Measures how long one index takes to get to where another was. */
-  void tick(long ahead, long behind) {
-    tick(behind >= awaited);
-    awaited = waited == 0 ? ahead : awaited;
+  /** Measures how long {@code position} takes to reach where {@code goal} was as the wait began. */
+  void follow(long position, long goal) {
+    boolean hasArrived = position >= awaited;
+    tick(hasArrived);
+    if (hasArrived) {
+      awaited = goal;
+    }
   }
 
   /** Continues the present wait, or ends it. */

@@ -17,6 +17,15 @@ import io.cairn.spi.environment.OnLane;
  */
 @OnLane("availability")
 final class Succession {
+  /** For how long the log is late before the leader begins a transfer. */
+  private static final int TRANSFER_AFTER_TICKS = ELECTION;
+
+  /** Writes wait during a transfer, so one that has failed is not repeated at once. */
+  private static final int TRANSFER_RETRY_TICKS = LASTING;
+
+  /** For how long the log is late before a follower asks the others to replace the leader. */
+  private static final int DISTRUST_AFTER_TICKS = 2 * ELECTION;
+
   /** The one pause against flapping. The load may congest the links of whichever member leads. */
   private static final int PAUSE_TICKS = 60 * ELECTION;
 
@@ -28,7 +37,12 @@ final class Succession {
   /** The last leader that was known. */
   private Leadership known = Leadership.NONE;
 
+  /** For how long the log has been late under that leader. */
   private long lateTicks;
+
+  /** How many transfers have been due in that time. */
+  private int transfersDue;
+
   private long pauseTicksLeft;
 
   Succession(Consensus consensus, Symptoms symptoms, PeerReports peers, AvailabilityReport report) {
@@ -52,25 +66,43 @@ final class Succession {
       return;
     }
     if (!leadership.equals(known)) {
-      if (lateTicks >= ELECTION && leadership.leader() != known.leader()) {
-        pauseTicksLeft = PAUSE_TICKS;
-        report.log(Level.INFO, "the leader was late, so this member will not offer to lead soon");
-      }
-      known = leadership;
-      lateTicks = 0;
+      noteChange(leadership);
     }
     boolean mayBeOneEntry = consensus.needsMajority() && peers.isLeaderPrompt(leadership);
     String cause = symptoms.findLateness(leadership.self(), mayBeOneEntry);
-    lateTicks = cause != null ? lateTicks + 1 : 0;
-    // Writes wait during a transfer, so one that has failed is not repeated at once.
-    if (leadership.self() && cause != null && lateTicks % LASTING == ELECTION) {
-      handOver(peers.findSuccessor(), cause);
-    } else if (!leadership.self() && lateTicks >= 2 * ELECTION && offersToLead()) {
+    if (cause == null) {
+      forgetLateness();
+      return;
+    }
+    lateTicks++;
+    if (leadership.self()) {
+      handOverIfDue(cause);
+    } else if (lateTicks >= DISTRUST_AFTER_TICKS && offersToLead()) {
       consensus.distrustLeader(leadership.term());
     }
   }
 
-  private void handOver(long successor, String cause) {
+  private void noteChange(Leadership leadership) {
+    if (lateTicks >= TRANSFER_AFTER_TICKS && leadership.leader() != known.leader()) {
+      pauseTicksLeft = PAUSE_TICKS;
+      report.log(Level.INFO, "the leader was late, so this member will not offer to lead soon");
+    }
+    known = leadership;
+    forgetLateness();
+  }
+
+  private void forgetLateness() {
+    lateTicks = 0;
+    transfersDue = 0;
+  }
+
+  private void handOverIfDue(String cause) {
+    long deadline = TRANSFER_AFTER_TICKS + (long) transfersDue * TRANSFER_RETRY_TICKS;
+    if (lateTicks < deadline) {
+      return;
+    }
+    transfersDue++;
+    long successor = peers.findSuccessor();
     if (successor != 0) {
       report.log(
           Level.WARN,
@@ -79,7 +111,8 @@ final class Succession {
           field("cause", cause));
       // On a slow link, a timeout does not show a failure. A member that still leads tries again.
       var _ = consensus.transferLeadership(successor);
-    } else if (lateTicks == ELECTION + LASTING) {
+    } else if (transfersDue == 2) {
+      // Warn once, after the peers have had time to offer.
       report.log(
           Level.WARN,
           "the log advances too slowly through this leader, and no member offers to replace it",

@@ -38,12 +38,13 @@ final class Symptoms {
 
   private final Lag disk = new Lag();
 
-  /** Since the state machine has done any work, even on a command that it has not finished. */
-  private final Lag idle = new Lag();
-
   /** Since the state machine has finished a command, while committed ones wait. */
   private final Lag unapplied = new Lag();
 
+  /** Since the state machine has done any work, even on a command that it has not finished. */
+  private long idleTicks;
+
+  private long workSeen = -1;
   private long leaderlessTicks;
   private long unrenewableTicks;
 
@@ -58,10 +59,12 @@ final class Symptoms {
   /** Takes the measurements that need no message. */
   void observe(ConsensusStatus status) {
     long applied = context.statePublisher().state().appliedIndex();
-    long done = applied + work.getAsLong();
-    idle.tick(done + 1, done);
-    unapplied.tick(Math.min(applied + 1, status.committedIndex()), applied);
-    disk.tick(applied, loggedIndex.getAsLong());
+    long workDone = applied + work.getAsLong();
+    idleTicks = workDone > workSeen ? 0 : idleTicks + 1;
+    workSeen = Math.max(workSeen, workDone);
+    long nextCommitted = Math.min(applied + 1, status.committedIndex());
+    unapplied.follow(applied, nextCommitted);
+    disk.follow(loggedIndex.getAsLong(), applied);
     leaderlessTicks = status.leadership().leader() == 0 ? leaderlessTicks + 1 : 0;
   }
 
@@ -83,7 +86,7 @@ final class Symptoms {
 
   /** Such a member is healthy, and its peers have the same command to apply. */
   boolean isInLongCommand() {
-    return unapplied.waited() > 0 && idle.waited() < Math.min(unapplied.waited(), ELECTION);
+    return unapplied.waited() > 0 && idleTicks < Math.min(unapplied.waited(), ELECTION);
   }
 
   boolean isInDoubt() {
@@ -99,34 +102,23 @@ final class Symptoms {
     return Math.max(unapplied.waited(), disk.ticks()) <= PROMPT;
   }
 
-  /**
-   * Decides what the member can serve. If a majority responds and is no better off, as during an
-   * election, waiting is best.
-   */
+  /** Decides what the member can serve. */
   Availability decide(Availability before, PeerReports peers, boolean mayRedirect) {
     boolean lacksLeader = leaderlessTicks >= LASTING;
     if (!mayRedirect) {
       return new Availability(State.SERVING, lacksLeader, true);
     }
-    // An election among the others briefly slows them, which is no reason to take clients back.
-    boolean hasAlternative = peers.servingTicks() >= PROMPT || before.divertsRequests();
-    boolean makesNoProgress = Math.max(idle.waited(), unrenewableTicks) >= ELECTION;
-    // Clients leave while the member still serves from memory, so that none loses a write.
-    boolean isDiskLate = disk.ticks() >= LASTING / 2;
-    // Behind a late disk, the leader's flow control may still let entries trickle in.
-    boolean isBlocked = read.lag.waited() >= ELECTION && (makesNoProgress || isDiskLate);
-    long ticksBehindPeer = Math.min(read.lag.ticks(), peers.servingTicks());
-    boolean lags = ticksBehindPeer > (before.divertsRequests() ? PROMPT : LASTING);
-    boolean renewsPromptly = unrenewableTicks <= PROMPT;
-    if (isBlocked && (hasAlternative || peers.isAlone())) {
-      return new Availability(State.UNAVAILABLE, lacksLeader, renewsPromptly);
-    }
-    if (lags || (isDiskLate && hasAlternative)) {
-      return new Availability(State.BEHIND, lacksLeader, renewsPromptly);
-    }
-    // With a shared log, reads work although the leader is out of reach.
-    boolean failsOnlyRenewals = unrenewableTicks >= ELECTION && read.lag.waited() <= PROMPT;
-    return new Availability(State.SERVING, lacksLeader, !failsOnlyRenewals);
+    var findings =
+        new Findings(
+            read.lag.waited(),
+            read.lag.ticks(),
+            disk.ticks(),
+            idleTicks,
+            unrenewableTicks,
+            peers.servingTicks(),
+            peers.isAlone(),
+            before.divertsRequests());
+    return new Availability(findings.state(), lacksLeader, findings.renews());
   }
 
   /** Whether reads wait for their confirmation long enough to try another way. */
@@ -143,7 +135,7 @@ final class Symptoms {
    *     does that under any leader, so the delay must last
    */
   @Nullable String findLateness(boolean leads, boolean mayBeOneEntry) {
-    if (leads && Math.min(unapplied.waited(), idle.waited()) >= ELECTION) {
+    if (leads && Math.min(unapplied.waited(), idleTicks) >= ELECTION) {
       return "it has stopped applying changes; check its disk";
     }
     return roundTrip.lag.ticks() >= (mayBeOneEntry ? LASTING : ELECTION)

@@ -18,9 +18,9 @@
  * voters to replace the leader</td></tr>
  * </table>
  *
- * <p>{@code Symptoms} measures this member, and {@code PeerReports} asks the others. {@link
- * io.cairn.kernel.availability.AvailabilityMonitor} decides the first five rows, and {@code
- * Succession} the last two.
+ * <p>{@code Symptoms} measures this member, and {@code PeerReports} asks the others. {@code
+ * Findings} decides the first four rows, and {@code Succession} the last two. {@link
+ * io.cairn.kernel.availability.AvailabilityMonitor} runs them at each tick.
  *
  * <p>Durations count ticks, so a pause of the process is not taken for a fault. A wrong decision
  * costs a repeated request or an election, but never makes a response wrong. Of the consensus

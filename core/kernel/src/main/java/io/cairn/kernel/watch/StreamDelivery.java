@@ -5,6 +5,7 @@ import io.cairn.kernel.request.Availability;
 import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.state.State;
 import io.cairn.kernel.state.StatePublisher;
+import io.cairn.kernel.watch.StreamInbox.PendingEvents;
 import io.cairn.spi.auth.AccessView;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Scale;
@@ -23,8 +24,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the watchers of one stream, and produces the stream's messages one at a time. Responses to
- * requests come first, then events and progress notifications.
+ * Holds the watchers of one stream, and produces the stream's messages one at a time, in this
+ * order:
+ *
+ * <ol>
+ *   <li>the remaining fragments of a revision;
+ *   <li>responses to requests;
+ *   <li>the events that a progress request waits for, and then its notification;
+ *   <li>the events and progress notifications of the watchers in the inbox, in turn.
+ * </ol>
+ *
+ * <p>A watcher of the first or third kind is <em>urgent</em>: the whole stream waits for its
+ * events.
  */
 @OnLane("caller")
 final class StreamDelivery {
@@ -187,8 +198,7 @@ final class StreamDelivery {
         }
         continue;
       }
-      Watcher first = partlySent;
-      if (first == null) {
+      if (partlySent == null) {
         WatchMessage response = order.nextResponse();
         if (response != null) {
           return response;
@@ -197,18 +207,18 @@ final class StreamDelivery {
           beginSweep();
           continue;
         }
-        first = sweep == null ? null : sweep.next();
-        if (first == null && sweep != null) {
-          return endSweep(sweep);
-        }
       }
-      Watcher watcher = first != null ? first : inbox.poll();
+      Watcher urgent = findUrgent();
+      if (urgent == null && sweep != null) {
+        return endSweep(sweep);
+      }
+      Watcher watcher = urgent != null ? urgent : inbox.poll();
       if (watcher != null) {
-        WatchMessage message = advance(watcher, first != null, published);
+        WatchMessage message = serve(watcher, published);
         if (message != null) {
           return message;
         }
-        if (first != null && inbox.parkWhileFetching(first)) {
+        if (urgent != null && inbox.parkWhileFetching(urgent)) {
           return null;
         }
       } else if (!inbox.isSignalled()) {
@@ -243,76 +253,107 @@ final class StreamDelivery {
     return new WatchMessage.Canceled(memberStatus.header(0), watcher.id, compactRevision, null);
   }
 
+  private @Nullable Watcher findUrgent() {
+    if (partlySent != null) {
+      return partlySent;
+    }
+    return sweep == null ? null : sweep.next();
+  }
+
+  /** Whether the watcher that is being served is urgent. */
+  private boolean isUrgent() {
+    return partlySent != null || sweep != null;
+  }
+
   /**
    * Returns the next message for {@code watcher}. Returns null if there is nothing to send, or if
    * the events must be fetched first.
    *
-   * @param first whether all other messages of the stream wait for this watcher
    * @param published the newest revision whose events may be sent
    */
-  private @Nullable WatchMessage advance(Watcher watcher, boolean first, long published) {
+  private @Nullable WatchMessage serve(Watcher watcher, long published) {
     // Read the hub's revision before the watcher's queue. This order guarantees that all revisions
     // up to notedUpTo have been queued by the time the queue is read.
     long notedUpTo = hub.revision();
     long limit = sweep == null ? published : Math.min(published, sweep.revision());
-    StreamInbox.PendingEvents stock = watcher.compacted ? null : inbox.take(watcher, limit);
-    if (stock == null) {
+    PendingEvents pending = watcher.compacted ? null : inbox.take(watcher, limit);
+    if (pending == null) {
       return null;
     }
     // Try to start the next catch-up read, even if no fetched events were found. The previous read
     // may have finished all the same, and its events may have been evicted since.
     fetchNext();
-    @Nullable WatchBatch watchBatch = stock.fetched();
-    if (watchBatch != null) {
+    WatchBatch fetched = pending.fetched();
+    if (fetched != null) {
       catchUp.taken(watcher);
-      if (watchBatch.compactedAt() > 0) {
-        WatchMessage end = compacted(watcher, watchBatch.compactedAt());
-        partlySent = null;
-        sweep = null;
-        resumeRequests();
-        return end;
-      }
-    } else if (watcher.watchesEverything) {
-      long to = Math.min(statePublisher.state().revision(), limit);
-      watchBatch = historyReader.inMemory(watcher, to, builders.get());
-    } else if (watcher.next <= stock.to()) {
-      boolean here = stock.to() - watcher.next < Scale.count(REVISIONS_HERE_MAX);
-      watchBatch = here ? historyReader.inMemory(watcher, stock.to(), builders.get()) : null;
-    } else if (stock.noted().length > 0) {
-      watchBatch = historyReader.inMemory(watcher, stock.noted(), builders.get());
-    } else {
-      watchBatch = WatchBatch.nothing(watcher.next);
+      return sendFetched(watcher, pending, fetched, notedUpTo);
     }
-    if (watchBatch == null) {
-      inbox.leave(watcher);
-      if (first) {
-        catchUp.read(inbox.readingFor(watcher, limit));
-      } else {
-        toFetch.add(watcher);
-        fetchNext();
-      }
+    WatchBatch inMemory = findInMemory(watcher, pending, limit);
+    if (inMemory == null) {
+      fetch(watcher, limit);
       return null;
     }
-    latest = EventSpan.of(watcher, stock.noted(), watchBatch);
-    WatchMessage message = send(watcher, watchBatch, notedUpTo);
-    if (stock.fetched() != null && !first && partlySent == null && message != null) {
-      readAhead(watcher);
+    return send(watcher, pending, inMemory, notedUpTo);
+  }
+
+  /** Returns the watcher's next events, or null if the catch-up lane must read them. */
+  private @Nullable WatchBatch findInMemory(Watcher watcher, PendingEvents pending, long limit) {
+    if (watcher.watchesEverything) {
+      long to = Math.min(statePublisher.state().revision(), limit);
+      return historyReader.inMemory(watcher, to, builders.get());
+    }
+    long revisionsToSearch = pending.searchTo() - watcher.next + 1;
+    if (revisionsToSearch > Scale.count(REVISIONS_HERE_MAX)) {
+      return null;
+    }
+    if (revisionsToSearch > 0) {
+      return historyReader.inMemory(watcher, pending.searchTo(), builders.get());
+    }
+    if (pending.noted().length > 0) {
+      return historyReader.inMemory(watcher, pending.noted(), builders.get());
+    }
+    return WatchBatch.nothing(watcher.next);
+  }
+
+  /** Hands the watcher to the catch-up lane. An urgent one does not wait for its turn. */
+  private void fetch(Watcher watcher, long limit) {
+    if (isUrgent()) {
+      inbox.leave(watcher);
+      catchUp.read(inbox.readingFor(watcher, limit));
+    } else {
+      fetchInTurn(watcher);
+    }
+  }
+
+  private void fetchInTurn(Watcher watcher) {
+    inbox.leave(watcher);
+    toFetch.add(watcher);
+    fetchNext();
+  }
+
+  /** Sends what the catch-up lane has read, and lets that lane read ahead meanwhile. */
+  private @Nullable WatchMessage sendFetched(
+      Watcher watcher, PendingEvents pending, WatchBatch fetched, long notedUpTo) {
+    if (fetched.compactedAt() > 0) {
+      WatchMessage end = compacted(watcher, fetched.compactedAt());
+      partlySent = null;
+      sweep = null;
+      resumeRequests();
+      return end;
+    }
+    boolean isOrdinary = !isUrgent() && !fetched.fragment();
+    WatchMessage message = send(watcher, pending, fetched, notedUpTo);
+    boolean mayReadAhead = isOrdinary && toFetch.isEmpty() && catchUp.mayReadAhead();
+    if (message != null && mayReadAhead && inbox.isCatchingUp(watcher)) {
+      fetchInTurn(watcher);
     }
     return message;
   }
 
-  /**
-   * Has the next events of a watcher that is still behind read while the previous ones are sent.
-   */
-  private void readAhead(Watcher watcher) {
-    if (toFetch.isEmpty() && catchUp.mayReadAhead() && inbox.isCatchingUp(watcher)) {
-      inbox.leave(watcher);
-      toFetch.add(watcher);
-      fetchNext();
-    }
-  }
-
-  private @Nullable WatchMessage send(Watcher watcher, WatchBatch watchBatch, long notedUpTo) {
+  /** Moves the watcher past {@code watchBatch}, and returns the message for it, if there is one. */
+  private @Nullable WatchMessage send(
+      Watcher watcher, PendingEvents pending, WatchBatch watchBatch, long notedUpTo) {
+    latest = EventSpan.of(watcher, pending.noted(), watchBatch);
     watcher.next = watchBatch.next();
     watcher.nextSub = watchBatch.nextSub();
     boolean upToDate = inbox.settle(watcher, notedUpTo);
@@ -324,29 +365,37 @@ final class StreamDelivery {
       resumeRequests();
     }
     if (!watchBatch.runs().isEmpty()) {
-      newestSent = Math.max(newestSent, watchBatch.revision());
-      if (!watchBatch.fragment()) {
-        watcher.unseenFrom = watchBatch.revision() + 1;
-        watcher.resumeFrom = watcher.unseenFrom;
-      }
-      watcher.sentSinceTick = true;
-      watcher.progressDue = false;
-      ResponseHeader header = memberStatus.header(watchBatch.revision());
-      return new WatchMessage.Events(header, watcher.id, watchBatch.runs(), watchBatch.fragment());
+      return events(watcher, watchBatch);
     }
-    // The stream may already have sent events from a batch that the hub is still processing. In
-    // that case, hold back the progress notification, because it would report a revision older than
-    // those events.
-    boolean isCurrent = upToDate && watcher.next <= notedUpTo + 1;
-    if (watcher.progressDue && isCurrent && watcher.startRevision <= notedUpTo) {
-      watcher.progressDue = false;
-      // A progress sweep ends with one notification for all watchers. Until then, a notification
-      // for a single watcher must not report a revision above the sweep's revision.
-      long revision = sweep == null ? notedUpTo : Math.min(notedUpTo, sweep.revision());
-      watcher.resumeFrom = revision;
-      return new WatchMessage.Progress(memberStatus.header(revision), watcher.id);
+    return upToDate && watcher.progressDue ? progress(watcher, notedUpTo) : null;
+  }
+
+  private WatchMessage events(Watcher watcher, WatchBatch watchBatch) {
+    newestSent = Math.max(newestSent, watchBatch.revision());
+    if (!watchBatch.fragment()) {
+      watcher.unseenFrom = watchBatch.revision() + 1;
+      watcher.resumeFrom = watcher.unseenFrom;
     }
-    return null;
+    watcher.sentSinceTick = true;
+    watcher.progressDue = false;
+    ResponseHeader header = memberStatus.header(watchBatch.revision());
+    return new WatchMessage.Events(header, watcher.id, watchBatch.runs(), watchBatch.fragment());
+  }
+
+  /** Returns the watcher's progress notification, or null if that must wait. */
+  private @Nullable WatchMessage progress(Watcher watcher, long notedUpTo) {
+    // The stream may already have sent events from a batch that the hub is still processing. The
+    // notification would then report a revision older than those events.
+    boolean isAheadOfHub = watcher.next > notedUpTo + 1;
+    if (isAheadOfHub || watcher.startRevision > notedUpTo) {
+      return null;
+    }
+    watcher.progressDue = false;
+    // A progress sweep ends with one notification for all watchers. Until then, a notification
+    // for a single watcher must not report a revision above the sweep's revision.
+    long revision = sweep == null ? notedUpTo : Math.min(notedUpTo, sweep.revision());
+    watcher.resumeFrom = revision;
+    return new WatchMessage.Progress(memberStatus.header(revision), watcher.id);
   }
 
   private void fetchNext() {

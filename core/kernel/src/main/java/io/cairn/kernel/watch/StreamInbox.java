@@ -26,11 +26,11 @@ final class StreamInbox {
    * The revisions and events that can be sent to a watcher next.
    *
    * @param fetched the events that the catch-up lane has read
-   * @param to the revision up to which the watcher is catching up
+   * @param searchTo the revision up to which the watcher is catching up
    * @param noted the later revisions that have events for the watcher
    */
   @SuppressWarnings("ArrayRecordComponent") // Instances are never compared with equals().
-  record PendingEvents(@Nullable WatchBatch fetched, long to, long[] noted) {}
+  record PendingEvents(@Nullable WatchBatch fetched, long searchTo, long[] noted) {}
 
   /**
    * The data that has not been sent to the client yet.
@@ -195,11 +195,10 @@ final class StreamInbox {
       if (watcher.hasForgotten()) {
         watcher.catchUpTo(statePublisher.state().revision());
       }
-      boolean live = watcher.next >= watcher.liveFrom;
       return new PendingEvents(
           fetched,
           Math.min(watcher.liveFrom - 1, limit),
-          live ? watcher.copyNoted(limit) : Watcher.NOTHING_NOTED);
+          watcher.isLive() ? watcher.copyNoted(limit) : Watcher.NOTHING_NOTED);
     }
   }
 
@@ -225,7 +224,7 @@ final class StreamInbox {
    */
   void leave(Watcher watcher) {
     synchronized (lock) {
-      if (watcher.next >= watcher.liveFrom) {
+      if (watcher.isLive()) {
         watcher.catchUpTo(statePublisher.state().revision());
       }
       watcher.fetching = true;
@@ -281,7 +280,7 @@ final class StreamInbox {
 
   boolean isCatchingUp(Watcher watcher) {
     synchronized (lock) {
-      return watcher.next < watcher.liveFrom || watcher.hasForgotten();
+      return !watcher.isLive() || watcher.hasForgotten();
     }
   }
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A range that a client watches, and the position up to which its events have been sent.
  *
- * <p>Everything below {@link #next} has been sent. While {@code next < liveFrom} the watcher is
+ * <p>Everything below {@link #next} has been sent. Until it {@link #isLive is live}, the watcher is
  * catching up, and its events below {@code liveFrom} are found by searching the history. From
  * {@link #liveFrom} on, the apply lane queues ("notes") the numbers of the revisions that have
  * events for the watcher. The queue is limited by {@link #NOTED_MAX} and by the client's memory
@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * watcher of the whole key space needs no queue, because every published revision has events for
  * it.
  *
- * <p>Fields are grouped by the lock or thread that owns them; no other fields are shared between
- * threads.
+ * <p>Fields are grouped by the lock or thread that may write them. Other threads read only one
+ * field of the stream's thread, {@link #next}, through {@link #firstUnsent}.
  */
 final class Watcher {
   /** The maximum number of queued revisions. It matches etcd's limit on queued responses. */
@@ -163,6 +163,11 @@ final class Watcher {
 
   // The following methods are called under the stream's lock.
 
+  /** Whether the watcher has caught up to the revisions that the apply lane queues for it. */
+  boolean isLive() {
+    return next >= liveFrom;
+  }
+
   /**
    * Records that {@code revision} has an event for the watcher. This method is called once for each
    * matching change in the revision. The revision is already published, so the stream may send the
@@ -225,7 +230,7 @@ final class Watcher {
    * instead. Called on the stream's thread.
    */
   void catchUpTo(long revision) {
-    if (next >= liveFrom) {
+    if (isLive()) {
       // The watcher was not catching up, so it has no unsent events before the first revision that
       // was queued. Start the search there. If that revision has been partly sent, sending resumes
       // where it stopped.
@@ -265,15 +270,18 @@ final class Watcher {
    * Whether a published revision at or below {@code revision} has yet to be sent to the watcher.
    */
   boolean isBehind(long revision) {
-    if (watchesEverything || next < liveFrom) {
+    if (watchesEverything || !isLive()) {
       return next <= revision;
     }
     return forgottenFrom != 0 || (notedCount > 0 && notedAt(0) <= revision);
   }
 
-  /** The first revision that may have unsent events. Another thread may see an earlier one. */
+  /**
+   * The first revision that may have unsent events. The stream's thread advances {@link #next}
+   * without the lock, so another thread may see an earlier revision.
+   */
   long firstUnsent() {
-    if (watchesEverything || next < liveFrom) {
+    if (watchesEverything || !isLive()) {
       return next;
     }
     return forgottenFrom != 0 ? forgottenFrom : notedCount > 0 ? notedAt(0) : Long.MAX_VALUE;
