@@ -182,7 +182,7 @@ public final class CairnClient implements AutoCloseable {
       if (when(unchanged).then(put).commit().succeeded()) {
         return value;
       }
-      Backoff.pause(attempt, () -> "update " + key);
+      Session.pause(attempt, () -> "update " + key);
     }
   }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.client;
 
+import io.cairn.client.remote.Backoff;
 import io.cairn.client.remote.SharedWatches;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
@@ -110,7 +111,7 @@ final class ChangeFeed {
     } else {
       session.log().debug(message);
     }
-    long delayNanos = Backoff.backgroundNanos(failures++);
+    long delayNanos = Backoff.OUTAGE.nanos(failures++);
     retryAtNanos = System.nanoTime() + delayNanos;
     session.timer().schedule(delayNanos, wake);
   }

@@ -85,7 +85,7 @@ final class Contender {
             session.log().warn(e.getMessage() + "; trying again");
           }
         }
-        Backoff.pause(attempt, () -> action);
+        Session.pause(attempt, () -> action);
       }
     } finally {
       if (lock.isEmpty() && lease != null) {

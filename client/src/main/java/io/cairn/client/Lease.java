@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.client;
 
+import io.cairn.client.remote.Backoff;
 import io.cairn.client.remote.RemoteStore;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Caller;
@@ -246,7 +247,7 @@ public final class Lease implements AutoCloseable {
     if (failures == 0 && !lost.isDone()) {
       session.log().warn(problem + "; trying again");
     }
-    renewalNanos = System.nanoTime() + Backoff.nanos(++failures);
+    renewalNanos = System.nanoTime() + Backoff.BRIEF.nanos(++failures);
     tick();
   }
 
@@ -280,7 +281,7 @@ public final class Lease implements AutoCloseable {
                   session
                       .timer()
                       .schedule(
-                          Backoff.backgroundNanos(attempt), () -> revoke(attempt + 1, expiryNanos));
+                          Backoff.OUTAGE.nanos(attempt), () -> revoke(attempt + 1, expiryNanos));
                 }
               }
               revoked.complete(null);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.client;
 
+import io.cairn.client.remote.Backoff;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Reason;
@@ -141,7 +142,7 @@ public final class Registration implements AutoCloseable {
       session
           .timer()
           .schedule(
-              Backoff.backgroundNanos(attempt),
+              Backoff.OUTAGE.nanos(attempt),
               () -> session.threads().background().execute(() -> attemptReturn(attempt)));
     }
   }

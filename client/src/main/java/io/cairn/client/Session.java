@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.client;
 
+import io.cairn.client.remote.Backoff;
 import io.cairn.client.remote.Log;
 import io.cairn.client.remote.RemoteStore;
 import io.cairn.spi.environment.ThreadSafe;
@@ -141,6 +142,15 @@ final class Session {
 
   long timeoutNanos() {
     return timeoutNanos;
+  }
+
+  /** Waits before {@code action} is tried again. */
+  static void pause(int attempt, Supplier<String> action) {
+    try {
+      TimeUnit.NANOSECONDS.sleep(Backoff.BRIEF.nanos(attempt));
+    } catch (InterruptedException e) {
+      throw CairnException.interrupted(action.get(), false);
+    }
   }
 
   Optional<Entry> get(Key key) {

@@ -2,6 +2,7 @@
 package io.cairn.client;
 
 import io.cairn.client.ChangeFeed.Batch;
+import io.cairn.client.remote.Backoff;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.RangeResult;
 import io.cairn.spi.store.Reason;
@@ -33,11 +34,6 @@ import org.jspecify.annotations.Nullable;
 public final class Watch implements AutoCloseable {
   /** The watch whose listener runs on the current thread. */
   private static final ThreadLocal<@Nullable Watch> CURRENT = new ThreadLocal<>();
-
-  /** Progress requests are repeated, because the store drops them while a watch is catching up. */
-  private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
-
-  private static final int RETRY_DOUBLINGS_MAX = 5;
 
   private final Session session;
   private final Keys keys;
@@ -179,7 +175,7 @@ public final class Watch implements AutoCloseable {
       }
       wantsProgress.set(true);
       wake();
-      awaitBriefly(wanted, FIRST_RETRY_NANOS << Math.min(attempt, RETRY_DOUBLINGS_MAX));
+      awaitBriefly(wanted, Backoff.PROGRESS.nanos(attempt));
     }
   }
 

@@ -204,7 +204,7 @@ abstract sealed class Exchange
     } else if (needsToken ? mayLogInAgain(failure) : mayRepeat(failure)) {
       state = State.BACKING_OFF;
       timer.set(
-          Math.min(Loop.backoffNanos(failures++), remainingNanos()),
+          Math.min(Backoff.OUTAGE.nanos(failures++), remainingNanos()),
           () -> {
             if (remainingNanos() > 0) {
               attempt();

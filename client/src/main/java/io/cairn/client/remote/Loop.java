@@ -8,7 +8,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -16,10 +15,6 @@ import org.jspecify.annotations.Nullable;
 /** The one thread on which a client's connections and requests live. */
 @ThreadSafe
 final class Loop implements Executor {
-
-  private static final long FIRST_BACKOFF_NANOS = 16_000_000;
-  private static final int DOUBLINGS_MAX = 6;
-
   private final ScheduledExecutorService executor;
   private final Thread thread;
 
@@ -79,11 +74,5 @@ final class Loop implements Executor {
         pending = null;
       }
     }
-  }
-
-  /** Returns a random delay that doubles with each failure, up to a second. */
-  static long backoffNanos(int failures) {
-    long most = FIRST_BACKOFF_NANOS << Math.min(failures, DOUBLINGS_MAX);
-    return ThreadLocalRandom.current().nextLong(most / 2, most);
   }
 }

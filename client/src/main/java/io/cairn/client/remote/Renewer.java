@@ -95,7 +95,7 @@ final class Renewer {
     } else {
       isBackingOff = true;
       backoff.set(
-          Loop.backoffNanos(Math.min(failures, 4)),
+          Backoff.OUTAGE.nanos(Math.min(failures, 4)),
           () -> {
             isBackingOff = false;
             openIfWanted();

@@ -339,7 +339,7 @@ final class Router {
           .loop()
           .newTimer()
           .set(
-              Loop.backoffNanos(failures),
+              Backoff.OUTAGE.nanos(failures),
               () -> {
                 if (race == this) {
                   attempt.run();
