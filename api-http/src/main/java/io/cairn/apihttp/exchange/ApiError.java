@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apihttp.exchange;
 
+import com.google.gson.JsonObject;
 import io.cairn.apigrpc.GatewayServices;
 import io.cairn.apihttp.json.ResponseJson;
 import io.cairn.spi.store.Reason;
@@ -117,11 +118,10 @@ public record ApiError(Status.Code code, String message) {
    * as in streaming responses.
    */
   public String json(boolean isStreamed) {
-    return "{\"code\":"
-        + code.value()
-        + ",\"message\":"
-        + ResponseJson.quoted(message, isStreamed)
-        + "}";
+    JsonObject json = new JsonObject();
+    json.addProperty("code", code.value());
+    json.addProperty("message", message);
+    return ResponseJson.format(json, isStreamed);
   }
 
   /** The HTTP status for the gRPC code. */

@@ -4,6 +4,8 @@ package io.cairn.apihttp.json;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.gson.JsonElement;
+import com.google.gson.JsonPrimitive;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
@@ -14,7 +16,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Base64;
-import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,25 +79,16 @@ public final class ResponseJson {
   }
 
   /**
-   * Quotes {@code text} as a JSON string.
+   * Formats {@code json}.
    *
    * @param isStreamed whether to escape HTML special characters too. etcd escapes them only in
-   *     streamed responses
+   *     streamed responses. Gson's own option would also escape characters that etcd leaves
    */
-  public static String quoted(String text, boolean isStreamed) {
-    StringBuilder quoted = new StringBuilder(text.length() + 2).append('"');
-    for (int i = 0; i < text.length(); i++) {
-      char next = text.charAt(i);
-      int escape = "\"\\\b\f\n\r\t".indexOf(next);
-      if (escape >= 0) {
-        quoted.append('\\').append("\"\\bfnrt".charAt(escape));
-      } else if (next < ' ' || (isStreamed && "<>&\u2028\u2029".indexOf(next) >= 0)) {
-        quoted.append("\\u").append(HexFormat.of().toHexDigits(next));
-      } else {
-        quoted.append(next);
-      }
-    }
-    return quoted.append('"').toString();
+  public static String format(JsonElement json, boolean isStreamed) {
+    String text = json.toString();
+    return isStreamed
+        ? text.replace("<", "\\u003c").replace(">", "\\u003e").replace("&", "\\u0026")
+        : text;
   }
 
   private boolean append(CodedInputStream in, boolean isLast, ByteBuf out) throws IOException {
@@ -147,7 +139,9 @@ public final class ResponseJson {
       }
       case STRING ->
           out.writeCharSequence(
-              quoted(new String(in.readRawBytes((int) number), UTF_8), isStreamed), UTF_8);
+              format(
+                  new JsonPrimitive(new String(in.readRawBytes((int) number), UTF_8)), isStreamed),
+              UTF_8);
       case BOOL -> ascii(out, String.valueOf(number != 0));
       case ENUM -> {
         EnumValueDescriptor value = field.getEnumType().findValueByNumber((int) number);

@@ -3,6 +3,7 @@ package io.cairn.apihttp.monitoring;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import com.google.gson.JsonObject;
 import io.cairn.apigrpc.GatewayServices;
 import io.cairn.apigrpc.Startup;
 import io.cairn.apihttp.exchange.Endpoint;
@@ -271,9 +272,10 @@ public final class HealthEndpoints {
 
   private void respond(@Nullable String reason, boolean isStarting, HttpResponder response) {
     metrics.countResponse(reason == null);
-    String body =
-        "{\"health\":\"%s\",\"reason\":%s}"
-            .formatted(reason == null, ResponseJson.quoted(reason == null ? "" : reason, true));
+    JsonObject json = new JsonObject();
+    json.addProperty("health", String.valueOf(reason == null));
+    json.addProperty("reason", reason == null ? "" : reason);
+    String body = ResponseJson.format(json, true);
     if (reason == null) {
       failures.remove("/health");
       response.send(HttpResponseStatus.OK, HttpResponder.TEXT, body);

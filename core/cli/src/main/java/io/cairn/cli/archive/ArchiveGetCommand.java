@@ -3,6 +3,7 @@ package io.cairn.cli.archive;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import com.google.gson.stream.JsonWriter;
 import io.cairn.archive.format.Point;
 import io.cairn.archive.replay.ArchiveReader;
 import io.cairn.cli.command.Command;
@@ -16,10 +17,12 @@ import io.cairn.operations.restore.OpenArchive;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValue;
+import java.io.IOException;
+import java.io.OutputStreamWriter;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
-import java.util.Locale;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParseResult;
@@ -104,22 +107,26 @@ final class ArchiveGetCommand implements Command {
     }
   }
 
-  private static void printJson(Point point, List<KeyValue> found, PrintStream out) {
-    out.print("{\"header\":{\"revision\":" + point.revision() + "},\"kvs\":[");
-    String separator = "";
+  /** The values may fill half of the heap, so they are converted one at a time. */
+  private static void printJson(Point point, List<KeyValue> found, PrintStream out)
+      throws IOException {
+    JsonWriter json = new JsonWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8));
+    json.beginObject();
+    json.name("header").beginObject().name("revision").value(point.revision()).endObject();
+    json.name("kvs").beginArray();
     for (KeyValue kv : found) {
-      out.printf(
-          Locale.ROOT,
-          "%s{\"key\":\"%s\",\"create_revision\":%d,\"mod_revision\":%d,\"version\":%d,\"value\":\"%s\"%s}",
-          separator,
-          Base64.getEncoder().encodeToString(kv.key().toByteArray()),
-          kv.createRevision(),
-          kv.modRevision(),
-          kv.version(),
-          Base64.getEncoder().encodeToString(kv.value().toByteArray()),
-          kv.lease() == 0 ? "" : ",\"lease\":" + kv.lease());
-      separator = ",";
+      json.beginObject();
+      json.name("key").value(Base64.getEncoder().encodeToString(kv.key().toByteArray()));
+      json.name("create_revision").value(kv.createRevision());
+      json.name("mod_revision").value(kv.modRevision());
+      json.name("version").value(kv.version());
+      json.name("value").value(Base64.getEncoder().encodeToString(kv.value().toByteArray()));
+      if (kv.lease() != 0) {
+        json.name("lease").value(kv.lease());
+      }
+      json.endObject();
     }
-    out.print("],\"count\":" + found.size() + "}\n");
+    json.endArray().name("count").value(found.size()).endObject().flush();
+    out.print('\n');
   }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.archive;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
 import io.cairn.archive.format.Segment;
 import io.cairn.archive.format.Timeline;
 import io.cairn.archive.replay.Catalog;
@@ -13,7 +15,6 @@ import io.cairn.operations.ToolException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
@@ -43,16 +44,15 @@ final class ArchiveListCommand implements Command {
         backends,
         terminal,
         archive -> {
-          List<String> entries = new ArrayList<>();
+          List<String> texts = new ArrayList<>();
+          JsonArray objects = new JsonArray();
           for (Timeline timeline : archive.timelines()) {
             Catalog catalog = archive.catalog(timeline);
             long verified = timeline.verifiedMillis();
-            entries.add(
-                json ? json(timeline, catalog, verified) : text(timeline, catalog, verified));
+            texts.add(text(timeline, catalog, verified));
+            objects.add(json(timeline, catalog, verified));
           }
-          terminal
-              .out()
-              .print(json ? "[" + String.join(",", entries) + "]\n" : String.join("\n", entries));
+          terminal.out().print(json ? objects + "\n" : String.join("\n", texts));
         });
   }
 
@@ -92,24 +92,28 @@ final class ArchiveListCommand implements Command {
     return "  gap         revisions %d to %d\n".formatted(first, last);
   }
 
-  private static String json(Timeline timeline, Catalog catalog, long verifiedMillis) {
-    return "{\"timeline\":\"%s\",\"bytes\":%d,\"newestRevision\":%d,\"verified\":%s,\"ranges\":[%s]}"
-        .formatted(
-            timeline.name(),
-            catalog.bytes(),
-            catalog.newestRevision(),
-            verifiedMillis == 0 ? "null" : "\"" + Instant.ofEpochMilli(verifiedMillis) + "\"",
-            catalog.ranges().stream()
-                .map(ArchiveListCommand::json)
-                .collect(Collectors.joining(",")));
+  private static JsonObject json(Timeline timeline, Catalog catalog, long verifiedMillis) {
+    JsonArray ranges = new JsonArray();
+    catalog.ranges().forEach(range -> ranges.add(json(range)));
+    JsonObject json = new JsonObject();
+    json.addProperty("timeline", timeline.name());
+    json.addProperty("bytes", catalog.bytes());
+    json.addProperty("newestRevision", catalog.newestRevision());
+    json.addProperty("verified", verifiedMillis == 0 ? null : time(verifiedMillis));
+    json.add("ranges", ranges);
+    return json;
   }
 
-  private static String json(Catalog.Range range) {
-    return "{\"firstRevision\":%d,\"firstTime\":\"%s\",\"lastRevision\":%d,\"lastTime\":\"%s\"}"
-        .formatted(
-            range.firstRevision(),
-            Instant.ofEpochMilli(range.firstMillis()),
-            range.lastRevision(),
-            Instant.ofEpochMilli(range.lastMillis()));
+  private static JsonObject json(Catalog.Range range) {
+    JsonObject json = new JsonObject();
+    json.addProperty("firstRevision", range.firstRevision());
+    json.addProperty("firstTime", time(range.firstMillis()));
+    json.addProperty("lastRevision", range.lastRevision());
+    json.addProperty("lastTime", time(range.lastMillis()));
+    return json;
+  }
+
+  private static String time(long millis) {
+    return Instant.ofEpochMilli(millis).toString();
   }
 }

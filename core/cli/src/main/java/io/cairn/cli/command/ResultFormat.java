@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.command;
 
+import com.google.gson.GsonBuilder;
 import io.cairn.operations.ToolException;
-import io.cairn.spi.text.JsonString;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
@@ -70,13 +70,7 @@ public final class ResultFormat {
   }
 
   private static String json(Result result) {
-    return result.json().entrySet().stream()
-        .map(entry -> JsonString.quote(entry.getKey()) + ":" + json(entry.getValue()))
-        .collect(Collectors.joining(",", "{", "}\n"));
-  }
-
-  private static String json(Object value) {
-    return value instanceof Number ? value.toString() : JsonString.quote(value.toString());
+    return new GsonBuilder().disableHtmlEscaping().create().toJson(result.json()) + "\n";
   }
 
   private static String fields(Result result) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.health;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
 import io.cairn.cli.command.Command;
 import io.cairn.cli.command.EtcdctlOptions;
 import io.cairn.cli.command.GlobalOptions;
@@ -12,9 +14,7 @@ import io.cairn.environment.TypedText;
 import io.cairn.operations.ToolException;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Caller;
-import io.cairn.spi.text.JsonString;
 import java.util.List;
-import java.util.StringJoiner;
 import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -39,24 +39,23 @@ public final class EndpointHealthCommand implements Command {
   public void run(ParseResult arguments, Terminal terminal) throws ToolException {
     EtcdctlOptions options = new EtcdctlOptions(arguments);
     boolean isJson = GlobalOptions.writeOut(arguments).equals("json");
-    StringJoiner json = new StringJoiner(",", "[", "]");
+    JsonArray json = new JsonArray();
     boolean areAllHealthy = true;
     for (String url :
         arguments.matchedOptionValue("--cluster", false) ? memberUrls(options) : options.urls()) {
-      String endpoint = "{\"endpoint\":" + JsonString.quote(url);
+      JsonObject endpoint = new JsonObject();
+      json.add(endpoint);
+      endpoint.addProperty("endpoint", url);
       try (CairnClient client = options.connect(url)) {
         check(client);
-        json.add(endpoint + ",\"health\":true}");
+        endpoint.addProperty("health", true);
         if (!isJson) {
           terminal.out().println(url + " is healthy");
         }
       } catch (ToolException e) {
         terminal.err().println(TypedText.value(url) + " is unhealthy: " + e.getMessage());
-        json.add(
-            endpoint
-                + ",\"health\":false,\"error\":"
-                + JsonString.quote(String.valueOf(e.getMessage()))
-                + "}");
+        endpoint.addProperty("health", false);
+        endpoint.addProperty("error", e.getMessage());
         areAllHealthy = false;
       }
     }
