@@ -21,6 +21,7 @@ import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.LoadSettingsBuilder;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.constructor.StandardConstructor;
 import org.snakeyaml.engine.v2.exceptions.Mark;
@@ -41,12 +42,8 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
 final class ConfigDocument {
   private static final int BYTES_MAX = 1 << 20;
 
-  private static final LoadSettings SETTINGS =
-      LoadSettings.builder()
-          .setSchema(new CoreSchema())
-          .setAllowDuplicateKeys(true)
-          .setMaxAliasesForCollections(Integer.MAX_VALUE) // DocumentLimits bounds their expansion.
-          .build();
+  /** Aliases of aliases expand exponentially when a value is converted to a string. */
+  private static final int ALIASES_MAX = 20;
 
   private ConfigDocument() {}
 
@@ -59,6 +56,7 @@ final class ConfigDocument {
     return read(
         path,
         "the configuration file '" + path + "'",
+        ALIASES_MAX,
         (text, documents) -> {
           if (!documents.hasNext()) {
             return Map.of();
@@ -75,8 +73,7 @@ final class ConfigDocument {
                     "path",
                     path.toString()));
           }
-          Object content =
-              new StandardConstructor(SETTINGS).constructSingleDocument(Optional.of(first));
+          Object content = new FiniteConstructor().constructSingleDocument(Optional.of(first));
           return content == null ? Map.of() : content;
         });
   }
@@ -85,19 +82,27 @@ final class ConfigDocument {
    * Passes the text of a YAML file and its documents to {@code reader}.
    *
    * @param file how messages refer to the file
+   * @param aliasesMax how many aliases of lists and mappings the file may have
    */
-  static <T> T read(Path path, String file, BiFunction<String, Iterator<Node>, T> reader) {
+  static <T> T read(
+      Path path, String file, int aliasesMax, BiFunction<String, Iterator<Node>, T> reader) {
     String text = ConfigText.withoutTabs(text(path, file));
+    LoadSettings settings = settings().setMaxAliasesForCollections(aliasesMax).build();
     try {
-      DocumentLimits.check(text, SETTINGS, file);
-      return reader.apply(text, new Compose(SETTINGS).composeAllFromString(text).iterator());
+      return reader.apply(text, new Compose(settings).composeAllFromString(text).iterator());
     } catch (YamlEngineException e) {
       throw ConfigException.invalid(file + " is not valid YAML" + describe(e, text));
+    } catch (StackOverflowError e) {
+      // The library is recursive, and has no limit of its own.
+      throw ConfigException.invalid(file + " is nested too deeply");
     }
   }
 
-  /** Reads a small text file in any encoding that YAML permits. */
-  static String text(Path path, String file) {
+  private static LoadSettingsBuilder settings() {
+    return LoadSettings.builder().setSchema(new CoreSchema()).setAllowDuplicateKeys(true);
+  }
+
+  private static String text(Path path, String file) {
     try (InputStream in = Files.newInputStream(path)) {
       byte[] bytes = in.readNBytes(BYTES_MAX + 1);
       if (bytes.length > BYTES_MAX) {
@@ -117,6 +122,11 @@ final class ConfigDocument {
       int character = unprintable.getCodePoint();
       return ": line %d has the control character U+%04X; remove it, and any colour codes"
           .formatted(text.substring(0, text.indexOf(character) + 1).lines().count(), character);
+    }
+    if (!(error instanceof MarkedYamlEngineException)
+        && String.valueOf(error.getMessage()).contains("aliases")) {
+      return ": its aliases are recursive, or more than %d name lists or mappings"
+          .formatted(ALIASES_MAX);
     }
     String where = "";
     if (error instanceof MarkedYamlEngineException marked) {
@@ -185,6 +195,21 @@ final class ConfigDocument {
           warnOfRepeatedKeys(entry.getValueNode(), name + ".", notices);
         }
       }
+    }
+  }
+
+  /** Refuses a list or mapping that contains itself. */
+  private static final class FiniteConstructor extends StandardConstructor {
+    FiniteConstructor() {
+      super(settings().build());
+    }
+
+    @Override
+    protected Object constructObject(Node node) {
+      if (node.isRecursive()) {
+        throw new YamlEngineException("recursive aliases");
+      }
+      return super.constructObject(node);
     }
   }
 }

@@ -1,23 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.server.config;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.cairn.distribution.config.ConfigException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.Reader;
 import java.util.regex.Pattern;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 
-/**
- * Decodes a configuration file as section 5.2 of YAML 1.2 specifies. The byte-order mark determines
- * the encoding. Without a mark, the position of the first zero byte decides, and the default is
- * UTF-8. The encoding must be detected because Windows editors may save files as UTF-16.
- */
+/** Turns the bytes of a YAML file into text that the YAML library accepts. */
 final class ConfigText {
-  private static final char BYTE_ORDER_MARK = '\uFEFF';
-
   /** Matches a key at the beginning of a line, and the separator between the key and its value. */
   private static final Pattern KEY = Pattern.compile("(?m)^([ -]*[\"']?[\\w-]+[\"']?:)[ \\t]+");
 
@@ -27,23 +19,19 @@ final class ConfigText {
   private ConfigText() {}
 
   /**
-   * Returns the text without its byte-order mark.
+   * Decodes UTF-8, or the encoding that a byte-order mark declares.
    *
    * @param file how messages refer to the file
-   * @throws ConfigException naming the line that is not in the encoding of the file
    */
   static String decode(byte[] bytes, String file) {
-    Charset charset = charsetOf(bytes);
-    ByteBuffer input = ByteBuffer.wrap(bytes);
-    try {
-      String text = charset.newDecoder().decode(input).toString();
-      return text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1) : text;
-    } catch (CharacterCodingException e) {
-      int at = input.position();
-      long line = 1 + new String(bytes, 0, at, charset).chars().filter(c -> c == '\n').count();
-      throw ConfigException.invalid(
-          "%s is not in %s: line %d has the byte 0x%02X; save it as UTF-8"
-              .formatted(file, charset, line, bytes[at]));
+    try (Reader reader = new YamlUnicodeReader(new ByteArrayInputStream(bytes))) {
+      String text = reader.readAllAsString();
+      if (text.indexOf('\0') >= 0) {
+        throw ConfigException.invalid(file + " has zero bytes, as UTF-16 does; save it as UTF-8");
+      }
+      return text;
+    } catch (IOException e) {
+      throw ConfigException.invalid(file + " has bytes of another encoding; save it as UTF-8");
     }
   }
 
@@ -58,20 +46,5 @@ final class ConfigText {
         : TRAILING
             .matcher(KEY.matcher(text).replaceAll("$1 "))
             .replaceAll(space -> space.group().replace('\t', ' '));
-  }
-
-  private static Charset charsetOf(byte[] bytes) {
-    if (bytes.length < 2) {
-      return UTF_8;
-    }
-    int first = bytes[0] & 0xFF;
-    int second = bytes[1] & 0xFF;
-    if ((first == 0xFE && second == 0xFF) || (first == 0 && second != 0)) {
-      return StandardCharsets.UTF_16BE;
-    }
-    if ((first == 0xFF && second == 0xFE) || (first != 0 && second == 0)) {
-      return StandardCharsets.UTF_16LE;
-    }
-    return UTF_8;
   }
 }

@@ -67,7 +67,9 @@ final class UsersFile {
    */
   static List<AuthRequest> read(Path path, Consumer<String> patterns) {
     UsersFile file = new UsersFile(path, patterns);
-    return ConfigDocument.read(path, file.title, (_, documents) -> file.parse(documents));
+    // Many users may share an alias. This class follows aliases only to a fixed depth.
+    return ConfigDocument.read(
+        path, file.title, Integer.MAX_VALUE, (_, documents) -> file.parse(documents));
   }
 
   private List<AuthRequest> parse(Iterator<Node> documents) {

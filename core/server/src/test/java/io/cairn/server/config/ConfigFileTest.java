@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.server.config;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -37,14 +36,12 @@ final class ConfigFileTest {
       List.of(
           new Encoding(UTF_8, ""),
           new Encoding(UTF_8, MARK),
-          new Encoding(UTF_16LE, ""),
           new Encoding(UTF_16LE, MARK),
-          new Encoding(UTF_16BE, ""),
           new Encoding(UTF_16BE, MARK));
 
   @ParameterizedTest
   @FieldSource("ENCODINGS")
-  void fileIsReadInEveryEncodingOfYaml(Encoding encoding) throws IOException {
+  void fileIsReadInTheEncodingThatItDeclares(Encoding encoding) throws IOException {
     Map<String, String> values =
         read((encoding.mark() + "name: mémbre\r\nmax-txn-ops: 7\r\n").getBytes(encoding.charset()));
 
@@ -56,10 +53,11 @@ final class ConfigFileTest {
     assertThat(read("log-outputs: {a: 1, b: 0}")).containsEntry("log-outputs", "a=1,b=0");
   }
 
-  @Test
-  void otherEncodingIsRefusedWithTheLineThatShowsIt() {
-    assertThatThrownBy(() -> read("data-dir: x\nname: mémbre\n".getBytes(ISO_8859_1)))
-        .hasMessageContainingAll("UTF-8", "line 2", "0xE9");
+  @ParameterizedTest
+  @ValueSource(strings = {"ISO-8859-1", "UTF-16LE", "UTF-16BE"})
+  void undeclaredEncodingIsRefused(Charset charset) {
+    assertThatThrownBy(() -> read("data-dir: x\nname: mémbre\n".getBytes(charset)))
+        .hasMessageContaining("save it as UTF-8");
   }
 
   @Test

@@ -34,7 +34,7 @@ final class OddFilesTest {
       List.of(
           new Row("recursive section", "discovery-config: &d {x: *d}", "aliases"),
           new Row("recursive list", "name: &n [[*n]]", "aliases"),
-          new Row("recursive key", "? &k [[*k]]\n: 1", "aliases"),
+          new Row("recursive key", "? &k [[*k]]\n: 1", "not valid YAML"),
           new Row("doubling aliases", doublingAliases(), "aliases"),
           new Row("deep list", "name: " + "[".repeat(20_000), "nested"),
           new Row("deep second document", "name: a\n---\n" + "- ".repeat(20_000), "nested"),

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class DocumentLimitsTest {
+final class UsersFileAliasesTest {
   @TempDir Path folder;
 
   @Test
@@ -25,15 +25,9 @@ final class DocumentLimitsTest {
   }
 
   @Test
-  void chainOfAliasesIsRefusedWithItsLine() {
-    assertThatThrownBy(() -> read("- &a0 []\n", 2000, i -> "- &a%d [*a%d]".formatted(i + 1, i)))
-        .hasMessageContainingAll("aliases", "line 101");
-  }
-
-  @Test
-  void fileWithTooManyItemsIsRefusedWithItsLine() {
-    assertThatThrownBy(() -> read("", 200_000, _ -> "- a"))
-        .hasMessageContainingAll("keys and values", "line 100000");
+  void recursiveAliasIsRefusedWithItsLine() {
+    assertThatThrownBy(() -> read("users: &all\n  root: *all\n", 0, _ -> ""))
+        .hasMessageContainingAll("unknown key", "line 2");
   }
 
   private List<AuthRequest> read(String head, int count, IntFunction<String> line)
