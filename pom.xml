@@ -131,6 +131,7 @@
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <checker-qual.version>4.4.0</checker-qual.version>
+    <commonmark.version>0.29.0</commonmark.version>
     <dagger.version>2.60.1</dagger.version>
     <error-prone.version>2.50.0</error-prone.version>
     <google-java-format.version>2.0.0</google-java-format.version>
@@ -480,6 +481,11 @@
         <groupId>org.checkerframework</groupId>
         <artifactId>checker-qual</artifactId>
         <version>${checker-qual.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.commonmark</groupId>
+        <artifactId>commonmark</artifactId>
+        <version>${commonmark.version}</version>
       </dependency>
       <dependency>
         <groupId>org.postgresql</groupId>

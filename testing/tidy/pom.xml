@@ -228,6 +228,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.commonmark</groupId>
+      <artifactId>commonmark</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- Examples in the documentation use it. -->
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>

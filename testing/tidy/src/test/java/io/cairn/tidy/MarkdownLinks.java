@@ -9,22 +9,26 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.commonmark.node.Code;
+import org.commonmark.node.Heading;
+import org.commonmark.node.Image;
+import org.commonmark.node.Link;
+import org.commonmark.node.Node;
+import org.commonmark.node.Text;
+import org.commonmark.parser.Parser;
 
 /**
  * Checks the links from Markdown files to other files in the source tree. External links are not
  * checked, because the project does not control their targets.
  */
 final class MarkdownLinks {
-  private static final Pattern FENCE = Pattern.compile("^\\s*(```|~~~)");
-  private static final Pattern CODE = Pattern.compile("(`+)[^`].*?\\1");
-  private static final Pattern HEADING = Pattern.compile("^#{1,6}\\s+(.*?)\\s*#*\\s*$");
+  private static final Parser PARSER = Parser.builder().build();
   private static final Pattern ANCHOR = Pattern.compile("<a\\s+(?:id|name)=\"([^\"]+)\"");
-  private static final Pattern INLINE = Pattern.compile("\\]\\(\\s*<?([^)\\s>]+)>?[^)]*\\)");
-  private static final Pattern DEFINITION =
-      Pattern.compile("^\\s{0,3}\\[[^\\]]+\\]:\\s*<?([^\\s>]+)");
   private static final Pattern SCHEME = Pattern.compile("^[a-zA-Z][a-zA-Z0-9+.-]*:");
 
   private final SourceTree tree;
@@ -58,17 +62,14 @@ final class MarkdownLinks {
   }
 
   private static List<String> linksOf(Path file) {
-    List<String> links = new ArrayList<>();
-    for (String line : proseOf(file)) {
-      String prose = CODE.matcher(line).replaceAll("");
-      for (Pattern pattern : List.of(INLINE, DEFINITION)) {
-        Matcher matcher = pattern.matcher(prose);
-        while (matcher.find()) {
-          links.add(matcher.group(1));
-        }
-      }
-    }
-    return links;
+    return nodesOf(file)
+        .flatMap(node ->
+            switch (node) {
+              case Link link -> Stream.of(link.getDestination());
+              case Image image -> Stream.of(image.getDestination());
+              default -> Stream.<String>empty();
+            })
+        .toList();
   }
 
   /**
@@ -78,39 +79,35 @@ final class MarkdownLinks {
   private static Set<String> anchorsOf(Path file) {
     Set<String> anchors = new HashSet<>();
     Map<String, Integer> seen = new HashMap<>();
-    for (String line : proseOf(file)) {
-      Matcher explicit = ANCHOR.matcher(line);
-      while (explicit.find()) {
-        anchors.add(explicit.group(1));
-      }
-      Matcher heading = HEADING.matcher(line);
-      if (heading.find()) {
-        String slug = slug(heading.group(1));
-        int times = seen.merge(slug, 1, Integer::sum);
-        anchors.add(times == 1 ? slug : slug + "-" + (times - 1));
-      }
+    ANCHOR.matcher(SourceTree.read(file)).results().forEach(each -> anchors.add(each.group(1)));
+    for (Node heading : nodesOf(file).filter(Heading.class::isInstance).toList()) {
+      String slug = slug(heading);
+      int times = seen.merge(slug, 1, Integer::sum);
+      anchors.add(times == 1 ? slug : slug + "-" + (times - 1));
     }
     return anchors;
   }
 
-  private static String slug(String heading) {
-    return heading
-        .replaceAll("\\[([^\\]]*)\\]\\([^)]*\\)", "$1")
+  private static String slug(Node heading) {
+    return withDescendants(heading)
+        .map(node ->
+            switch (node) {
+              case Text text -> text.getLiteral();
+              case Code code -> code.getLiteral();
+              default -> "";
+            })
+        .collect(Collectors.joining())
         .toLowerCase(Locale.ROOT)
         .replaceAll("[^\\p{L}\\p{N}_ -]", "")
         .replace(' ', '-');
   }
 
-  private static List<String> proseOf(Path file) {
-    List<String> prose = new ArrayList<>();
-    boolean fenced = false;
-    for (String line : SourceTree.read(file).lines().toList()) {
-      if (FENCE.matcher(line).find()) {
-        fenced = !fenced;
-      } else if (!fenced) {
-        prose.add(line);
-      }
-    }
-    return prose;
+  private static Stream<Node> nodesOf(Path file) {
+    return withDescendants(PARSER.parse(SourceTree.read(file)));
+  }
+
+  private static Stream<Node> withDescendants(Node node) {
+    Stream<Node> children = Stream.iterate(node.getFirstChild(), Objects::nonNull, Node::getNext);
+    return Stream.concat(Stream.of(node), children.flatMap(MarkdownLinks::withDescendants));
   }
 }
