@@ -38,17 +38,15 @@ send_cairn() {
   send_image cairn "registry.example/cairn:$2"
 }
 
-# Provides R4's source in the directory 'previous', and its image with that tag.
+# Provides the previous release's source in the directory 'previous', and its image with that tag.
 load_previous_release() {
   [[ ! -f loaded-previous ]] || return 0
   local commit
-  commit=$(sed -n 's/^R4 //p' "$source/support/environment/src/main/resources/io/cairn/environment/releases.txt")
-  mkdir -p previous/unpacked
+  commit=$(sed -n 's/^R[0-9]* //p' "$source/support/environment/src/main/resources/io/cairn/environment/releases.txt")
+  mkdir -p previous
   git -C "$source" archive "$commit" | tar -x -C previous
   [[ -n ${PREVIOUS:-} ]] || (cd previous && mvn -B --quiet -Pquick -Dcairn.archive=directory -pl distribution -am package)
-  # R4's start-up cache is valid in an image only if tar has cut the times of the jars to seconds.
-  tar -c -C "${PREVIOUS:-previous/distribution/target/cairn}" . | tar -x -C previous/unpacked
-  send_cairn previous/unpacked previous
+  send_cairn "${PREVIOUS:-previous/distribution/target/cairn}" previous
   touch loaded-previous
 }
 

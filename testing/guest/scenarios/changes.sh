@@ -14,7 +14,7 @@ install_previous() {
 require_upgraded() {
   kubectl rollout status statefulset/cairn
   prints '^(registry.example/cairn:0.1.0 ?){3}$' field pods '.spec.containers[0].image'
-  prints '"--auto-compaction-retention=0"' field pod/cairn-0 '.spec.containers[0].args'
+  prints '"--auto-compaction-retention=1h"' field pod/cairn-0 '.spec.containers[0].args'
 }
 
 # The pod stays sick until it is replaced.

@@ -33,30 +33,13 @@ The result is empty if extraArgs or extraEnv says how members identify themselve
 {{- end }}
 {{- end }}
 
-{{/* The container of the existing members. Their pods may have outlasted the StatefulSet. */}}
-{{- define "cairn.existingContainer" -}}
-{{- $name := include "cairn.name" . }}
-{{- $pod := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "template" dict }}
-{{- or $pod (lookup "v1" "Pod" .Release.Namespace (print $name "-0")) | dig "spec" "containers" (list dict) | first | toYaml }}
-{{- end }}
-
-{{/* The mebibytes of memory of a mapping that has 'resources'; 0 if it names none. */}}
-{{- define "cairn.memory" -}}
-{{ ((.resources).limits).memory | default ((.resources).requests).memory | default 0 | include "cairn.mebibytes" }}
-{{- end }}
-
-{{/* A larger budget leaves less for the key index, so members with R4's fixed default keep it until their memory changes. */}}
+{{/* By default half of the container's memory. Empty if that is not named, or if extraArgs or extraEnv sets the budget. */}}
 {{- define "cairn.memoryBudget" -}}
-{{- $memory := include "cairn.memory" .Values | int64 }}
-{{- $existing := include "cairn.existingContainer" . | fromYaml }}
+{{- $resources := .Values.resources | default dict }}
+{{- $memory := ($resources.limits).memory | default ($resources.requests).memory | default 0 | include "cairn.mebibytes" | int64 }}
 {{- if .Values.memoryBudget }}
 {{- .Values.memoryBudget }}
-{{- else if or (not $memory) (include "cairn.extraOptions" . | fromYaml).ETCD_MEMORY_BUDGET }}
-{{- else if and (eq $memory (include "cairn.memory" $existing | int64)) (has (dict "name" "ETCD_MEMORY_BUDGET" "value" "768M") $existing.env) }}
-{{- "768M" }}
-{{- else if and (not $existing) (eq (printf "768M of %dMi" $memory) (get (include "cairn.remembered" . | fromYaml) "cairn.io/memory-budget")) }}
-{{- "768M" }}
-{{- else }}
+{{- else if and $memory (not (include "cairn.extraOptions" . | fromYaml).ETCD_MEMORY_BUDGET) }}
 {{- div $memory 2 | max 256 }}M
 {{- end }}
 {{- end }}

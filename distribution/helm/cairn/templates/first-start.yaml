@@ -4,12 +4,7 @@
   "helm.sh/resource-policy" "keep"
   "cairn.io/backend" .Values.backend
   "cairn.io/consensus" .Values.consensus
-  "cairn.io/history-retention" (include "cairn.historyRetention" . | default "0") }}
-{{- /* R4's budget is the only one that does not follow from the values. */}}
-{{- $memory := include "cairn.memory" .Values | int64 }}
-{{- if and (eq (include "cairn.memoryBudget" .) "768M") (ne (div $memory 2) 768) }}
-{{- $_ := set $annotations "cairn.io/memory-budget" (printf "768M of %dMi" $memory) }}
-{{- end -}}
+  "cairn.io/history-retention" (include "cairn.historyRetention" . | default "0") -}}
 # What a member with an empty volume needs. It is not part of the pods, so that a change restarts no member.
 apiVersion: v1
 kind: ConfigMap

@@ -98,6 +98,7 @@ final class HelmChartIT {
           {}                                                            | --auto-compaction-retention=1h
           tls: {source: cert-manager}                                   | --auto-compaction-retention=0
           resources: {limits: {memory: 2.5Gi}}                          | value: 1280M
+          memoryBudget: 600M                                            | value: 600M
           global: {storageClass: fast}                                  | storageClassName: "fast"
           persistence: {storageClass: "-"}                              | storageClassName: ""
           global: {imageRegistry: mirror.example}                       | image: mirror.example/cairn:
@@ -113,17 +114,6 @@ final class HelmChartIT {
 
     assertThat(helm.run("template", Helm.CHART, "--values=" + file))
         .containsIgnoringWhitespaces(rendered);
-  }
-
-  @Test
-  void upgradeDoesNotTakeMemoryFromTheKeyIndex() throws Exception {
-    install("large", "--set=resources.limits.memory=8Gi,memoryBudget=768M");
-
-    assertThat(install("large", "--set=resources.limits.memory=8Gi").text()).contains("value=768M");
-    api.request("DELETE", "/apis/apps/v1/namespaces/default/statefulsets/large-cairn", "");
-    assertThat(install("large", "--set=resources.limits.memory=8Gi").text()).contains("value=768M");
-    assertThat(install("large", "--set=resources.limits.memory=16Gi").text())
-        .contains("value=8192M");
   }
 
   @ParameterizedTest
@@ -196,16 +186,7 @@ final class HelmChartIT {
 
     Node after = install(release, values, own);
 
-    if (variant.equals("plain")) {
-      // With the user's own Secret, R7 lets clients pass as members. Only that may change.
-      String checksum = "checksum/pod=\\w+";
-      String allowed = ", --peer-cert-allowed-hostname=former-plain-cairn-0[^\\] ]*";
-      assertThat(after.toString()).containsPattern(allowed);
-      assertThat(after.toString().replaceFirst(allowed, "").replaceAll(checksum, ""))
-          .isEqualTo(before.toString().replaceFirst(allowed, "").replaceAll(checksum, ""));
-    } else {
-      assertThat(after).isEqualTo(before);
-    }
+    assertThat(after).isEqualTo(before);
   }
 
   @Test

@@ -25,8 +25,6 @@ exec chroot "$scratch/root" /bin/sh -ec '
   echo "options: $(stat -c "%U %a" /etc/default/cairn)"
   dpkg-deb --field /cairn.deb Maintainer
   version=$(dpkg-deb --field /cairn.deb Version)
-  # The packages of R1 to R4 have this version.
-  dpkg --compare-versions "$version" gt 0.1.0~SNAPSHOT
   echo "release: ${version##*+}"
 
   unit=/usr/lib/systemd/system/cairn.service
