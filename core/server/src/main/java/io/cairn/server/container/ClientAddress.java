@@ -21,9 +21,7 @@ import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.storage.files.DirectoryLock;
-import io.cairn.spi.store.Member;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -52,7 +50,7 @@ record ClientAddress(Configuration values, FileDisk disk) {
     return values.withDefault(LISTEN, ALL).withDefault(ADVERTISE, ADVERTISED_WITH_ALL);
   }
 
-  /** Bitnami's image listens on all addresses with any command. R5's did not, and R6's did. */
+  /** Bitnami's image listens on all addresses with any command. */
   Configuration asInBitnamisImage(boolean hasPassword, BackendSource backends) {
     if (values.isGiven(LISTEN)) {
       return everywhere(values);
@@ -104,12 +102,7 @@ record ClientAddress(Configuration values, FileDisk disk) {
       if (self == null || self.boot() == 0) {
         return Former.NOWHERE;
       }
-      StorageBackend backend = backends.require(self.backend(), Optional.empty());
-      try (DirectoryLock _ = DirectoryLock.acquire(disk.resolve(MemberDirectory.MEMBER));
-          StorageEngine engine =
-              OfflineEngine.open(disk, backend, new EngineSwap(disk, directory).current())) {
-        return findPublished(engine, self);
-      }
+      return isFreshlyRestored(directory, self, backends) ? Former.NOWHERE : Former.UNKNOWN;
     } catch (IOException | ToolException | StorageException | IllegalStateException e) {
       // The start reports or repairs the damage.
       values.warn(
@@ -118,22 +111,23 @@ record ClientAddress(Configuration values, FileDisk disk) {
     }
   }
 
-  /** Releases up to R6 left no record, but their two defaults advertise different URLs. */
-  private Former findPublished(StorageEngine engine, MemberIdentity self) {
-    MemberRegistry registry = new MemberRegistry();
-    try (StorageView view = engine.view()) {
-      registry.load(view);
+  /** A restore counts as the first start, but leaves the member without client URLs. */
+  private boolean isFreshlyRestored(
+      MemberDirectory directory, MemberIdentity self, BackendSource backends)
+      throws IOException, ToolException {
+    if (self.boot() > 1) {
+      return false;
     }
-    List<String> urls =
-        registry.membership().findMember(self.memberId()).map(Member::clientUrls).orElse(List.of());
-    if (urls.isEmpty()) {
-      return self.boot() == 1 && Seed.isRestored(engine, self.clusterId())
-          ? Former.NOWHERE
-          : Former.UNKNOWN;
+    StorageBackend backend = backends.require(self.backend(), Optional.empty());
+    try (DirectoryLock _ = DirectoryLock.acquire(disk.resolve(MemberDirectory.MEMBER));
+        StorageEngine engine =
+            OfflineEngine.open(disk, backend, new EngineSwap(disk, directory).current())) {
+      MemberRegistry registry = new MemberRegistry();
+      try (StorageView view = engine.view()) {
+        registry.load(view);
+      }
+      return registry.membership().members().stream().allMatch(each -> each.clientUrls().isEmpty())
+          && Seed.isRestored(engine, self.clusterId());
     }
-    if (values.isGiven(ADVERTISE)) {
-      return Former.UNKNOWN;
-    }
-    return urls.equals(List.of(ADVERTISED_WITH_ALL)) ? Former.EVERYWHERE : Former.RESTRICTED;
   }
 }

@@ -63,8 +63,7 @@ public record IndexLimit(long systemBytes, long budgetBytes) {
       return BYTES_MAX;
     }
     long share = Math.max((systemBytes - budgetBytes) / PEAK_FACTOR, systemBytes / SHARE_MIN);
-    // The lengths of values take up to a fifth of the index. They come on top, so that a store
-    // which fits into the index of release R4 still accepts puts.
+    // The lengths of values take up to a fifth of the index. They come on top of the share.
     return Math.min(Math.max(share, BYTES_MIN) / 4 * 5, BYTES_MAX);
   }
 

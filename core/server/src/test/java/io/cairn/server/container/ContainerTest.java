@@ -4,19 +4,22 @@ package io.cairn.server.container;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cairn.backendlmdb.LmdbBackend;
+import io.cairn.backendsqlite.SqliteBackend;
 import io.cairn.distribution.EmbeddedServer;
 import io.cairn.member.StartRefusal;
 import io.cairn.server.config.Configuration;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.virtualtime.VirtualLog;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -168,20 +171,14 @@ final class ContainerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "http://localhost:2379, '', false", // R4 and R5
-    "http://localhost:2379, ETCD_ROOT_PASSWORD=a, false",
-    "http://127.0.0.1:2379, '', true", // R6
-    "http://127.0.0.1:2379, --advertise-client-urls=http://127.0.0.1:2379, false", // any of them
-    "http://etcd:2379, ETCD_ROOT_PASSWORD=a --advertise-client-urls=http://etcd:2379, true"
-  })
-  void existingStoreKeepsItsAddress(String published, String command, boolean isPublic)
-      throws Exception {
+  @CsvSource({"'', false", "ETCD_ROOT_PASSWORD=a, true"})
+  void storeWithoutARecordIsPublicOnlyWithAPasswordAndThenKeepsItsAddress(
+      String command, boolean isPublic) throws Exception {
     EmbeddedServer.start(
             "--data-dir=" + root.resolve("bitnami/etcd/data"),
-            "--backend=lmdb",
+            "--backend=sqlite",
             "--log-level=fatal",
-            "--advertise-client-urls=" + published)
+            "--advertise-client-urls=http://127.0.0.1:2379")
         .close();
 
     Configuration upgraded = start("/bitnami/etcd", command);
@@ -193,6 +190,21 @@ final class ContainerTest {
         .isEqualTo(!isPublic);
     assertThat(isPublic(start("/bitnami/etcd", "--advertise-client-urls=http://other:2379")))
         .isEqualTo(isPublic);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"restored, true", "stopped, false", "killed, false"})
+  void restoredStoreIsNewUntilItHasServed(String name, boolean isPublic) throws IOException {
+    Path data = Files.createDirectories(root.resolve("bitnami/etcd")).resolve("data");
+    Path stores = Path.of("src/test/resources/io/cairn/distribution/r6-directories.zip");
+    try (FileSystem zip = FileSystems.newFileSystem(stores);
+        Stream<Path> files = Files.walk(zip.getPath(name))) {
+      for (Path file : files.toList()) {
+        Files.copy(file, data.resolve(zip.getPath(name).relativize(file).toString()));
+      }
+    }
+
+    assertThat(isPublic(start("/bitnami/etcd", ""))).isEqualTo(isPublic);
   }
 
   private static boolean isPublic(Configuration values) {
@@ -213,7 +225,7 @@ final class ContainerTest {
     Container container = container(volume);
     Configuration values =
         container.withDefaults(
-            Configuration.read(flags, environment), _ -> (_, _) -> new LmdbBackend());
+            Configuration.read(flags, environment), _ -> (_, _) -> new SqliteBackend());
     container.checkVolumes(values, log);
     return values;
   }
