@@ -207,7 +207,12 @@ final class CoreState {
 
   /** Whether a committed membership change is still to be applied. */
   boolean changeUnapplied() {
-    for (long index = applied + 1; index <= commit; index++) {
+    return hasChangeUpTo(commit);
+  }
+
+  /** Whether an entry that has not been applied, up to {@code last}, is a membership change. */
+  boolean hasChangeUpTo(long last) {
+    for (long index = applied + 1; index <= last; index++) {
       if (log.kind(index) == EntryKind.CONFIGURATION) {
         return true;
       }

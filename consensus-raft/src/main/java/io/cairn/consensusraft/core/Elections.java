@@ -119,6 +119,11 @@ final class Elections {
     long term = granted ? header.term() : state.term;
     state.out.sendDurably(
         new Message.VoteResponse(state.header(header.from(), term), request.pre(), granted));
+    if (free && !granted && isRemoved() && !(state.role instanceof Leader)) {
+      // The candidate has not learned of the removal, and may never win without this vote. So this
+      // member leads until it has passed on the commit.
+      campaign(true, false);
+    }
   }
 
   void onVoteResponse(Message.VoteResponse response) {
@@ -219,6 +224,13 @@ final class Elections {
     return state.configuration.isVoter(state.self)
         && !(state.role instanceof Leader)
         && !state.changeUnapplied();
+  }
+
+  /** Whether this member is outside the newest configuration in its log. */
+  private boolean isRemoved() {
+    return state.configuration.voterCount() > 0
+        && state.configuration.find(state.self) == null
+        && !state.hasChangeUpTo(state.log.last());
   }
 
   private boolean trustsLeader() {
