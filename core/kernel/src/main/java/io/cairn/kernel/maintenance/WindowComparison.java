@@ -3,7 +3,9 @@ package io.cairn.kernel.maintenance;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.cluster.MemberRegistry;
+import io.cairn.kernel.command.Command;
 import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.PeerRequest;
 import io.cairn.kernel.peer.PeerResponse;
@@ -14,6 +16,7 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Scale;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
+import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Member;
 import java.util.List;
 import java.util.Set;
@@ -30,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A pass goes from the oldest record to the revision at which it began. The next pass follows
  * after a compaction, a join or an hour. During a long pass, each step also compares the records
  * that are new since the previous step, so that a wrong write is found soon. A window that differs
- * is compared until it is equal.
+ * is compared until it is equal. A dispute ends with a pass in which a majority agrees throughout.
  *
  * <p>The leader tells the others how far it has come, so that a successor continues the pass.
  */
@@ -111,9 +114,11 @@ public final class WindowComparison implements MetricSource {
     }
     State state = context.statePublisher().state();
     long now = context.time().nanos();
-    if (pass == null
-        && (state.compactRevision() != passCompactRevision || now - nextPassNanos >= 0)) {
+    boolean isDisputed = context.memberStatus().isDisputed();
+    boolean isDue = state.compactRevision() != passCompactRevision || now - nextPassNanos >= 0;
+    if (isDisputed ? pass == null || !pass.beganInDispute : pass == null && isDue) {
       pass = new Pass(OLDEST, state.revision());
+      pass.beganInDispute = isDisputed;
       postponeNextPass();
     }
     Pass current = pass;
@@ -122,9 +127,9 @@ public final class WindowComparison implements MetricSource {
       return;
     }
     isComparing = true;
+    RevisionKey from = current.next;
     // This member's own hash fails if a compaction overtakes it, and EngineScans logs a failed
-    // read.
-    // The next step repeats the window.
+    // read. The next step repeats the window.
     var _ =
         current
             .compareNewRecords()
@@ -134,6 +139,9 @@ public final class WindowComparison implements MetricSource {
                   isComparing = false;
                   restartIfJoined();
                   announce();
+                  if (isDisputed && !current.next.equals(from)) {
+                    step(); // No client is served, so nothing is gained by a pause.
+                  }
                 },
                 context.background()::execute);
   }
@@ -194,6 +202,14 @@ public final class WindowComparison implements MetricSource {
     }
   }
 
+  /** If the proposal fails, the next pass repeats it. */
+  private void endDispute() {
+    var _ =
+        context
+            .proposer()
+            .propose(new Command.AlarmCommand(Alarm.Action.DEACTIVATE, AlarmRegistry.DISPUTE));
+  }
+
   private void finish(Set<Long> missing) {
     pass = null;
     if (missing.isEmpty()) {
@@ -221,6 +237,10 @@ public final class WindowComparison implements MetricSource {
 
     private RevisionKey next;
     private int attempts;
+
+    /** An earlier pass may have gone by the records that are disputed. */
+    private boolean beganInDispute;
+
     private HashVote.Case ofNext = vote.newCase();
 
     /** The records after this revision are new. */
@@ -264,6 +284,11 @@ public final class WindowComparison implements MetricSource {
               attempts = 0;
               ofNext = vote.newCase();
               if (own.next() == null) {
+                long agreeing =
+                    hashes.voters().stream().filter(id -> !missing.contains(id)).count();
+                if (beganInDispute && agreeing > hashes.voters().size() / 2) {
+                  endDispute();
+                }
                 finish(missing);
               } else {
                 next = own.next();

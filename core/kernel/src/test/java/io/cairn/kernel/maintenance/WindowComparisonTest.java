@@ -3,6 +3,7 @@ package io.cairn.kernel.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.snapshot.KernelCluster;
 import io.cairn.kernel.snapshot.TestMember;
 import io.cairn.kernel.virtual.CrashingEngine;
@@ -82,6 +83,20 @@ final class WindowComparisonTest {
     pass(1);
 
     assertThat(cluster.corrupt()).containsExactly(secondId);
+  }
+
+  @Test
+  void disputeLastsUntilTheDataIsEqualAgain() {
+    KernelCluster.falsify(second, "k0");
+    KernelCluster.falsify(third, "k1");
+    pass(2 * PASS_MINUTES);
+    assertThat(cluster.corrupt()).containsExactly(AlarmRegistry.DISPUTE.memberId());
+
+    KernelCluster.falsify(second, "k0");
+    KernelCluster.falsify(third, "k1");
+    pass(1);
+
+    assertThat(cluster.corrupt()).isEmpty();
   }
 
   @Test
