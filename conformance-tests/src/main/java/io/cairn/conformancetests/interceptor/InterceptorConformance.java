@@ -29,6 +29,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -188,8 +189,7 @@ public abstract class InterceptorConformance {
         for (Operation sameKey :
             List.of(
                 new PutRequest(put.key(), Bytes.EMPTY, 0, false, true, true),
-                PutRequest.of(
-                    put.key(), allowed instanceof PutRequest good ? good.value() : Bytes.EMPTY),
+                PutRequest.of(put.key(), goodValue()),
                 new DeleteRequest(KeyRange.single(put.key()), false))) {
           assertRefused(new TxnRequest(List.of(compare), List.of(forbidden), List.of(sameKey)));
           assertRefused(new TxnRequest(List.of(compare), List.of(sameKey), List.of(forbidden)));
@@ -205,6 +205,63 @@ public abstract class InterceptorConformance {
       assertRefused(txn(allowed, forbidden, allowed));
       assertRefused(new TxnRequest(List.of(), List.of(allowed), List.of(txn(txn(forbidden)))));
     }
+  }
+
+  @Test
+  @TestsRule(InterceptorRules.I2)
+  final void forbiddenEffectsCannotBeHadInOtherWays(TestReporter reporter)
+      throws InterruptedException {
+    Detours detours = new Detours(subject.requester());
+    for (Operation forbidden : subject.forbidden()) {
+      List<Request> others =
+          switch (forbidden) {
+            case DeleteRequest deletion -> detours.toDelete(deletion);
+            case RangeRequest read -> detours.toRead(read.range());
+            case PutRequest put when isRefusedForItsValue(put) -> detours.toStore(put);
+            case PutRequest _, TxnRequest _, Operation.Missing _ -> List.of();
+          };
+      for (Request other : others) {
+        assertThat(allowsOrBreaksI1(other))
+            .as("whether %s is allowed, which has the effect of the forbidden %s", other, forbidden)
+            .isFalse();
+      }
+      // With prevKv, the interceptor may object only to the read.
+      if (forbidden instanceof DeleteRequest(KeyRange range, boolean prevKv)
+          && range.isSingle()
+          && !prevKv) {
+        requireThatNoLeaseDeletes(range.key(), detours, reporter);
+      }
+    }
+  }
+
+  /** A policy may also demand a lease or forbid one, and then other puts of the value are right. */
+  private boolean isRefusedForItsValue(PutRequest put) throws InterruptedException {
+    PutRequest repaired =
+        new PutRequest(
+            put.key(),
+            goodValue(),
+            put.lease(),
+            put.prevKv(),
+            put.ignoreValue(),
+            put.ignoreLease());
+    return allowsOrBreaksI1(Request.of(subject.requester(), repaired));
+  }
+
+  private void requireThatNoLeaseDeletes(Bytes key, Detours detours, TestReporter reporter)
+      throws InterruptedException {
+    for (Request put : detours.toLease(key, goodValue())) {
+      if (allowsOrBreaksI1(put)) {
+        assertThat(allowsOrBreaksI1(detours.revocationOf(key)))
+            .as("whether %s can be deleted by revoking its lease; use Request.awaitDeletesIn", key)
+            .isFalse();
+        Remark.CAVEAT.publish(
+            reporter, "a key that must not be deleted can be given a lease, and then expires");
+      }
+    }
+  }
+
+  private Bytes goodValue() {
+    return subject.allowed() instanceof PutRequest good ? good.value() : Bytes.EMPTY;
   }
 
   @Test
@@ -318,13 +375,18 @@ public abstract class InterceptorConformance {
   }
 
   private void assertRefused(Operation operation) throws InterruptedException {
-    boolean isAllowed;
+    assertThat(allowsOrBreaksI1(Request.of(subject.requester(), operation)))
+        .as("whether %s is allowed", operation)
+        .isFalse();
+  }
+
+  /** For the tests of other rules, which must not be blamed for a missing decision. */
+  private boolean allowsOrBreaksI1(Request request) throws InterruptedException {
     try {
-      isAllowed = allows(operation);
+      return allows(request);
     } catch (AssertionError e) {
       throw new BrokenRule(InterceptorRules.I1, String.valueOf(e.getMessage()), e);
     }
-    assertThat(isAllowed).as("whether %s is allowed", operation).isFalse();
   }
 
   private boolean allows(Operation operation) throws InterruptedException {
@@ -356,11 +418,19 @@ public abstract class InterceptorConformance {
           .get(interceptor.timeout().plus(GRACE).toMillis(), TimeUnit.MILLISECONDS);
       return true;
     } catch (ExecutionException | TimeoutException | RuntimeException e) {
-      Throwable cause = e instanceof ExecutionException ? e.getCause() : e;
+      // The server unwraps these too, so a check may join a stage that fails with a refusal.
+      Throwable cause = e;
+      while ((cause instanceof ExecutionException || cause instanceof CompletionException)
+          && cause.getCause() != null) {
+        cause = cause.getCause();
+      }
       if (cause instanceof StoreException refusal && refusal.reason() instanceof Reason.Refused) {
         return false;
       }
-      throw new AssertionError("expected a decision on " + request + ", but got " + cause, e);
+      throw new AssertionError(
+          "expected a decision on %s, but got %s; a check must return, or throw Refusal.because"
+              .formatted(request, cause),
+          e);
     }
   }
 }

@@ -18,7 +18,10 @@ final class InterceptorRules {
           List.of(
               Rule.must(I1, "every request is allowed or refused in time")
                   .withUntested("file or network I/O on the thread that calls checkAsync"),
-              Rule.must(I2, "a forbidden operation is refused anywhere in a transaction"),
+              Rule.must(
+                  I2,
+                  "a forbidden operation is refused anywhere in a transaction, and so are other"
+                      + " requests with its effect"),
               Rule.must(I3, "the bytes of a request stay unchanged"),
               Rule.must(I4, "concurrent checks decide as single ones do")));
 

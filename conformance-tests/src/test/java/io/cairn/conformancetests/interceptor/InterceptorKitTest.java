@@ -6,11 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cairn.conformancetests.WrongPlugins;
 import io.cairn.conformancetests.report.Catalogue;
 import io.cairn.conformancetests.report.Outcome;
+import io.cairn.conformancetests.report.Report;
 import io.cairn.spi.auth.Requester;
 import io.cairn.spi.interceptor.Interceptor;
 import io.cairn.spi.interceptor.Request;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.DeleteRequest;
+import io.cairn.spi.store.KeyRange;
+import io.cairn.spi.store.Operation;
 import io.cairn.spi.store.PutRequest;
+import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.Refusal;
 import java.time.Duration;
 import java.util.Arrays;
@@ -22,10 +27,18 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The kit passes a correct interceptor, and reports the rule that a faulty one breaks. */
 final class InterceptorKitTest extends WrongPlugins {
+  private static final KeyRange KEPT = KeyRange.prefix(Bytes.utf8("/kept/"));
+  private static final DeleteRequest DELETION =
+      new DeleteRequest(KeyRange.single(Bytes.utf8("/kept/1")), false);
+
   @Override
   protected Catalogue catalogue() {
     return InterceptorRules.CATALOGUE;
@@ -109,6 +122,78 @@ final class InterceptorKitTest extends WrongPlugins {
   }
 
   @Test
+  void lookingAtTheFirstKeyOfADeletionBreaksI2() {
+    Report report =
+        examine(
+            request ->
+                refuseIf(
+                    leasesAKeptKey(request)
+                        || request.deletes().stream().map(KeyRange::key).anyMatch(KEPT::contains)),
+            DELETION);
+
+    assertThat(broken(report)).containsExactly("I2");
+  }
+
+  @Test
+  void ignoringLeasesBreaksI2UnlessTheKeyCannotGetOne() {
+    Predicate<Request> deletes = request -> request.deletes().stream().anyMatch(KEPT::overlaps);
+
+    assertThat(broken(examine(request -> refuseIf(deletes.test(request)), DELETION)))
+        .containsExactly("I2");
+    assertThat(
+            examine(request -> refuseIf(deletes.test(request) || leasesAKeptKey(request)), DELETION)
+                .verdict())
+        .startsWith("CONFORMANT")
+        .doesNotContain("caveat");
+  }
+
+  @Test
+  void joiningARefusalPassesAndAKeyThatCanExpireIsACaveat() {
+    Report report =
+        examine(
+            request -> refuseIf(request.deletesIn(KEPT).toCompletableFuture().join()), DELETION);
+
+    assertThat(report.verdict()).startsWith("CONFORMANT").contains("caveat", "expires");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"WATCH", "PUT", "DELETE", "ROUTE"})
+  void ignoringAKindOfRequestThatReadsBreaksI2(Request.Kind ignored) {
+    Report report =
+        examine(
+            request ->
+                refuseIf(
+                    request.kind() != ignored && request.reads().stream().anyMatch(KEPT::overlaps)),
+            RangeRequest.of(DELETION.range()));
+
+    assertThat(broken(report)).isEqualTo(ignored == Request.Kind.ROUTE ? List.of() : List.of("I2"));
+  }
+
+  @Test
+  void ignoringPutsWithALeaseBreaksI2() {
+    assertThat(
+            broken(request -> {
+              if (request.puts().stream().allMatch(put -> put.lease() == 0)) {
+                check(request);
+              }
+            }))
+        .containsExactly("I2");
+  }
+
+  @Test
+  void policyMayDemandALease() {
+    Report report =
+        examine(
+            request ->
+                refuseIf(
+                    request.puts().stream()
+                        .anyMatch(put -> KEPT.contains(put.key()) && put.lease() == 0)),
+            PutRequest.of(DELETION.range().key(), Bytes.EMPTY));
+
+    assertThat(broken(report)).isEmpty();
+  }
+
+  @Test
   void overwritingAKeyBreaksI3() {
     assertThat(
             broken(request -> {
@@ -141,17 +226,37 @@ final class InterceptorKitTest extends WrongPlugins {
     }
   }
 
+  private static boolean leasesAKeptKey(Request request) {
+    return request.puts().stream().anyMatch(put -> put.lease() != 0 && KEPT.contains(put.key()));
+  }
+
+  private static void refuseIf(boolean isForbidden) {
+    if (isForbidden) {
+      throw Refusal.PERMISSION_DENIED.because("forbidden");
+    }
+  }
+
   private static List<String> broken(Interceptor interceptor) {
+    // Each test gets new bytes, because a faulty interceptor may overwrite them.
+    return broken(examine(interceptor, () -> PutRequest.of(Bytes.utf8("b"), Bytes.utf8("bad"))));
+  }
+
+  private static List<String> broken(Report report) {
+    return report.resultsWith(Outcome.FAILED).stream().map(result -> result.rule().id()).toList();
+  }
+
+  private static Report examine(Interceptor interceptor, Operation forbidden) {
+    return examine(interceptor, () -> forbidden);
+  }
+
+  private static Report examine(Interceptor interceptor, Supplier<Operation> forbidden) {
     InterceptorFixture fixture =
         () ->
             new InterceptorFixture.Subject(
                 interceptor,
                 Requester.of("ann"),
                 PutRequest.of(Bytes.utf8("a"), Bytes.utf8("good")),
-                List.of(PutRequest.of(Bytes.utf8("b"), Bytes.utf8("bad"))));
-    return new InterceptorKit()
-        .examine("test", fixture, _ -> {}).resultsWith(Outcome.FAILED).stream()
-            .map(result -> result.rule().id())
-            .toList();
+                List.of(forbidden.get()));
+    return new InterceptorKit().examine("test", fixture, _ -> {});
   }
 }

@@ -8,12 +8,15 @@ import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.Operation;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.RangeRequest;
+import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.TxnRequest;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -152,6 +155,22 @@ public final class Request {
     return revoked == null
         ? CompletableFuture.completedFuture(deletes.stream().anyMatch(range::overlaps))
         : revoked.hasKeyIn.apply(range);
+  }
+
+  /**
+   * Waits for the result of {@link #deletesIn}. Call it in {@link Interceptor#check}, and never in
+   * {@code checkAsync}, which must not block.
+   *
+   * @throws StoreException the refusal itself, if the lease cannot be read
+   */
+  public boolean awaitDeletesIn(KeyRange range) throws InterruptedException {
+    try {
+      return deletesIn(range).toCompletableFuture().get();
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof StoreException refusal
+          ? refusal
+          : new CompletionException(e.getCause());
+    }
   }
 
   /** The lease that a {@link Kind#LEASE_REVOKE} names; 0 for the other kinds. */

@@ -8,7 +8,8 @@
  * <ul>
  *   <li>I1 It allows each request, or refuses it with a {@link io.cairn.spi.store.Refusal}. It
  *       throws nothing else, although the store has not validated the request yet.
- *   <li>I2 It refuses a forbidden operation wherever that operation stands in a transaction.
+ *   <li>I2 It refuses a forbidden operation wherever that operation stands in a transaction. It
+ *       also refuses other requests that delete, read or store the same thing.
  *   <li>I3 It does not change the bytes of a request.
  *   <li>I4 It may be called by several threads at once.
  * </ul>

@@ -2,6 +2,7 @@
 package io.cairn.spi.interceptor;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.spi.auth.Requester;
 import io.cairn.spi.store.Bytes;
@@ -10,12 +11,25 @@ import io.cairn.spi.store.DeleteRequest;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.RangeRequest;
+import io.cairn.spi.store.Refusal;
+import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.TxnRequest;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class RequestTest {
+  @Test
+  void waitingForAnUnreadableLeaseThrowsTheRefusalItself() {
+    StoreException refusal = Refusal.UNAVAILABLE.because("no leader");
+    Request revocation =
+        Request.ofLeaseRevoke(
+            Requester.of("ann"), 1, range -> CompletableFuture.failedStage(refusal));
+
+    assertThatThrownBy(() -> revocation.awaitDeletesIn(KeyRange.ALL)).isSameAs(refusal);
+  }
+
   @Test
   void transactionPresentsAllThatItMayWriteOrReveal() {
     PutRequest keeps = new PutRequest(Bytes.utf8("/a/1"), Bytes.EMPTY, 0, true, true, false);

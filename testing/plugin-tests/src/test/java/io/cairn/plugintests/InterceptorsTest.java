@@ -364,7 +364,7 @@ final class InterceptorsTest {
   void policyRefusesOnlyTheRevocationThatDeletesItsKeys() throws Exception {
     Interceptor keep =
         request -> {
-          if (await(request.deletesIn(KeyRange.prefix(Bytes.utf8("/ann/"))))) {
+          if (request.awaitDeletesIn(KeyRange.prefix(Bytes.utf8("/ann/")))) {
             refuse(request);
           }
         };
