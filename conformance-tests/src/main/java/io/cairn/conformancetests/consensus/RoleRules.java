@@ -12,17 +12,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests the rules on a leader, a follower and a learner, for each kind of call, and while calls
- * overlap.
+ * Tests the rules on a leader, a follower and a learner, beside each number of voters, for each
+ * kind of call, and while calls overlap.
  */
 abstract class RoleRules extends SoleMemberRules {
+  private static final String HERE = "io.cairn.conformancetests.consensus.RoleRules#";
+
   /** The member on which a test acts. */
   enum Role {
     LEADER,
@@ -37,6 +42,28 @@ abstract class RoleRules extends SoleMemberRules {
         case LEARNER -> cluster.addLearner();
       };
     }
+  }
+
+  /**
+   * Each role with each number of voters. Engines take shortcuts for a sole voter, and can miscount
+   * the majority of an even number.
+   */
+  static Stream<Arguments> seats() {
+    return voterCounts()
+        .boxed()
+        .flatMap(voters ->
+            Stream.of(Role.values())
+                .filter(role -> role != Role.FOLLOWER || voters > 1)
+                .map(role -> Arguments.argumentSet(role + ", voters: " + voters, role, voters)));
+  }
+
+  /** All seats but that of a sole voter, which commits even when it is cut off. */
+  static Stream<Arguments> seatsThatNeedOthers() {
+    return seats().filter(seat -> !List.of(seat.get()).equals(List.of(Role.LEADER, 1)));
+  }
+
+  static IntStream voterCounts() {
+    return IntStream.rangeClosed(1, 5);
   }
 
   /** Reports the first violation under the rule that it names. */
@@ -54,7 +81,7 @@ abstract class RoleRules extends SoleMemberRules {
   @DisplayName("The rules hold for each role, and in a busy cluster")
   class Roles {
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NOTHING")
     @TestsRule(ConsensusRules.C7)
     void readsOverlapWritesAndEachOther(RandomFaults.Event event) {
       Cluster cluster = clusterOf(3);
@@ -65,14 +92,29 @@ abstract class RoleRules extends SoleMemberRules {
           "all members read and propose each millisecond (event: " + event + ")");
     }
 
-    @ParameterizedTest
-    @EnumSource
+    @ParameterizedTest(name = "voters: {0}")
+    @MethodSource(HERE + "voterCounts")
     @TestsRule(ConsensusRules.C7)
-    void isolatedMemberMissesAWriteAndServesNoStaleRead(Role role) {
-      Cluster cluster = clusterOf(3);
+    void everyRoleReadsWhileOthersWrite(int voters) {
+      Cluster cluster = replicated(voters);
+      var _ = cluster.addLearner();
+
       requireNone(
-          new RandomFaults(cluster).runIsolated(List.of(role.in(cluster))),
-          "a " + role + " is cut off");
+          new RandomFaults(cluster).runBusy(RandomFaults.Event.NOTHING),
+          "all members read and propose each millisecond");
+    }
+
+    @ParameterizedTest
+    @MethodSource(HERE + "seats")
+    @TestsRule(ConsensusRules.C7)
+    void isolatedMemberMissesAWriteAndServesNoStaleRead(Role role, int voters) {
+      Cluster cluster = replicated(voters);
+      Member member = role.in(cluster);
+      if (cluster.members().size() == 1) {
+        var _ = cluster.addLearner(); // There must be a member to be cut off from.
+      }
+      requireNone(
+          new RandomFaults(cluster).runIsolated(List.of(member)), "a " + role + " is cut off");
     }
 
     /** A learner has no vote, so it adds nothing to a majority. */
@@ -90,10 +132,10 @@ abstract class RoleRules extends SoleMemberRules {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource(HERE + "seats")
     @TestsRule({ConsensusRules.C1, ConsensusRules.C3, ConsensusRules.C10})
-    void memberProposesAndResumesAfterAPowerCut(Role role) {
-      Cluster cluster = clusterOf(3);
+    void memberProposesAndResumesAfterAPowerCut(Role role, int voters) {
+      Cluster cluster = replicated(voters);
       Member member = role.in(cluster);
       List<Command> commands = propose(member, 10);
       assertThat(cluster.converges()).as(CONVERGENCE).isTrue();
@@ -103,6 +145,12 @@ abstract class RoleRules extends SoleMemberRules {
 
       member.cutPower();
       member.start();
+      // A sole member agrees with itself even before it has replayed its log.
+      List<String> committed = cluster.ledger().texts();
+      cluster
+          .world()
+          .runUntil(
+              () -> member.machine().applied().size() >= committed.size(), Cluster.WAIT_MILLIS_MAX);
 
       assertThat(cluster.converges()).as(CONVERGENCE).isTrue();
       requireNone(cluster.ledger().breaches(), "a " + role + " restarts");
@@ -111,10 +159,10 @@ abstract class RoleRules extends SoleMemberRules {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource(HERE + "seatsThatNeedOthers")
     @TestsRule(ConsensusRules.C5)
-    void proposalOfAnIsolatedMemberEndsInTime(Role role) {
-      Cluster cluster = clusterOf(3);
+    void proposalOfAnIsolatedMemberEndsInTime(Role role, int voters) {
+      Cluster cluster = replicated(voters);
       Member member = role.in(cluster);
       cluster.network().isolate(member.id());
 
@@ -125,11 +173,11 @@ abstract class RoleRules extends SoleMemberRules {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource(HERE + "seatsThatNeedOthers")
     @TestsRule(ConsensusRules.C6)
-    void proposalsOfAnIsolatedMemberAreBoundedUntilTheyEnd(Role role) {
+    void proposalsOfAnIsolatedMemberAreBoundedUntilTheyEnd(Role role, int voters) {
       for (int length : List.of(1, Cluster.WAITING_BYTES_MAX / 64)) {
-        Cluster cluster = clusterOf(3);
+        Cluster cluster = replicated(voters);
         Member member = role.in(cluster);
         int bound = Math.min(Cluster.WAITING_MAX, Cluster.WAITING_BYTES_MAX / length);
         cluster.network().isolate(member.id());
@@ -153,12 +201,12 @@ abstract class RoleRules extends SoleMemberRules {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource(HERE + "seats")
     @TestsRule(ConsensusRules.C8)
-    void everyKindOfChangeTakesEffectOnlyIfItIsAccepted(Role role) {
+    void everyKindOfChangeTakesEffectOnlyIfItIsAccepted(Role role, int voters) {
       for (Kind kind : Kind.values()) {
         for (boolean accepts : List.of(true, false)) {
-          Cluster cluster = clusterOf(3);
+          Cluster cluster = replicated(voters);
           Member member = role.in(cluster);
           if (kind != Kind.ADD_LEARNER && kind != Kind.ADD_VOTER) {
             change(cluster, member, Kind.ADD_LEARNER);
@@ -178,11 +226,11 @@ abstract class RoleRules extends SoleMemberRules {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource(HERE + "seats")
     @TestsRule(ConsensusRules.C11)
-    void oneFailedSyncStopsTheMember(Role role) {
+    void oneFailedSyncStopsTheMember(Role role, int voters) {
       requireOwnLog();
-      Cluster cluster = clusterOf(3);
+      Cluster cluster = replicated(voters);
       Member member = role.in(cluster);
       cluster.world().passMillis(500);
       member.disk().failNextSync();
@@ -194,10 +242,10 @@ abstract class RoleRules extends SoleMemberRules {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource(HERE + "seats")
     @TestsRule(ConsensusRules.C12)
-    void stopEndsEveryKindOfCall(Role role) throws InterruptedException {
-      Cluster cluster = clusterOf(3);
+    void stopEndsEveryKindOfCall(Role role, int voters) throws InterruptedException {
+      Cluster cluster = replicated(voters);
       Member member = role.in(cluster);
       cluster.network().isolate(member.id());
       List<Command> commands =
@@ -223,6 +271,12 @@ abstract class RoleRules extends SoleMemberRules {
               .map(command -> "C4: applied: " + command)
               .toList(),
           "a member stops");
+    }
+
+    /** Even beside a sole voter, these tests add learners. */
+    private Cluster replicated(int voters) {
+      requireReplication();
+      return clusterOf(voters);
     }
 
     /** An engine may refuse a voter that it cannot reach. */

@@ -2,6 +2,7 @@
 package io.cairn.consensusraft.conformance;
 
 import io.cairn.conformancetests.consensus.Surroundings;
+import io.cairn.spi.consensus.Configuration;
 import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusOptions;
@@ -133,10 +134,22 @@ final class WrongConsensus implements Consensus {
       long page = status().appliedIndex() + 1000;
       return right.readIndex().thenApply(index -> Math.min(index, page));
     }
-    return flaw == Flaw.C7_READS_WHAT_IT_HAS
-            || (flaw == Flaw.C7_A_LEARNER_READS_ALONE && status().configuration().isLearner(id))
+    return readsAlone()
         ? CompletableFuture.completedStage(status().appliedIndex())
         : right.readIndex();
+  }
+
+  private boolean readsAlone() {
+    Configuration members = status().configuration();
+    return switch (flaw) {
+      case C7_READS_WHAT_IT_HAS -> true;
+      case C7_A_LEARNER_READS_ALONE -> members.isLearner(id);
+      case C7_A_LEARNER_READS_ALONE_BESIDE_A_SOLE_VOTER ->
+          members.isLearner(id) && members.voters().size() == 1;
+      case C7_HALF_OF_THE_VOTERS_READ_ALONE ->
+          !members.isLearner(id) && members.voters().size() == 2;
+      default -> false;
+    };
   }
 
   @Override
