@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.benchmarks;
 
+import io.cairn.environment.harness.SyncTrap;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -41,7 +42,7 @@ final class SlowDisk {
         .name("slow-disk")
         .daemon()
         .start(() -> {
-          try (SyncTrap trap = new SyncTrap()) {
+          try (SyncTrap trap = SyncTrap.forChildren()) {
             Process process = builder.start();
             started.complete(process);
             delaySyncs(trap, process);
@@ -65,7 +66,8 @@ final class SlowDisk {
         trap.release(waiting.remove().id());
       } else {
         trap.await(nanos)
-            .ifPresent(id -> waiting.add(new Sync(id, System.nanoTime() + delay.toNanos())));
+            .ifPresent(
+                held -> waiting.add(new Sync(held.id(), System.nanoTime() + delay.toNanos())));
       }
     }
   }

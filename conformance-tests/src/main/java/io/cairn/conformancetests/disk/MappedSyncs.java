@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Two seeks in the file of the marks enclose each reading, and so give it a place in the trace.
  * Both seek to the reading's number, which is never 0.
  */
-final class MappedSyncs implements SyncTrap.Listener {
+final class MappedSyncs implements OwnSyncs.Listener {
   /**
    * A range of a file before its sync.
    *

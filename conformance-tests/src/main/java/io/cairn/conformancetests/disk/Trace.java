@@ -82,7 +82,7 @@ public final class Trace implements AutoCloseable {
       throw e;
     }
     syncs = new MappedSyncs(directory, marks);
-    SyncTrap.listen(isMarked ? syncs : null);
+    OwnSyncs.listen(isMarked ? syncs : null);
   }
 
   /** Returns the reason why this process cannot be traced, if there is one. */
@@ -141,7 +141,7 @@ public final class Trace implements AutoCloseable {
    * @throws UntraceableException if the recording cannot follow a system call
    */
   public Recording finish() throws IOException {
-    SyncTrap.listen(null);
+    OwnSyncs.listen(null);
     detach(strace);
     try {
       recording.read(output, syncs.readings());
@@ -158,10 +158,10 @@ public final class Trace implements AutoCloseable {
     if (rehearsal != null && !recording.hasTemporaryFilesOf(rehearsal)) {
       recording.markIncomplete();
     }
-    if (recording.syncsMappedFiles() && !SyncTrap.isSet()) {
+    if (recording.syncsMappedFiles() && !OwnSyncs.isTrapped()) {
       recording.markIncomplete();
       try {
-        SyncTrap.set();
+        OwnSyncs.trap();
       } catch (IOException e) {
         throw new UntraceableException("writes through a memory map: " + e.getMessage());
       }
@@ -171,7 +171,7 @@ public final class Trace implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    SyncTrap.listen(null);
+    OwnSyncs.listen(null);
     detach(strace);
     marks.close();
     Files.deleteIfExists(output);

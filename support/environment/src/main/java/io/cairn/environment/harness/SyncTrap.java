@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.benchmarks;
+package io.cairn.environment.harness;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
@@ -10,24 +10,37 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
+import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
+import java.util.Optional;
+import java.util.stream.LongStream;
 
 /**
- * A seccomp filter that blocks each {@code fsync} and {@code fdatasync} until that call is
- * released. The filter applies to the thread that installs it, and to the processes that this
- * thread starts afterwards. Unlike a tracer, the filter does not slow down other system calls.
+ * A seccomp filter that blocks each sync until that call is released. Unlike a tracer, the filter
+ * does not slow down other system calls. It cannot be removed, and child processes inherit it.
  *
- * <p>The filter needs Linux 5.19 on x86-64 or arm64. The constants are those of seccomp_unotify(2).
+ * <p>The filter needs Linux on x86-64 or arm64. The constants are those of seccomp_unotify(2).
  */
 @SuppressWarnings("restricted")
-final class SyncTrap implements AutoCloseable {
+public final class SyncTrap implements AutoCloseable {
+  /**
+   * A blocked call.
+   *
+   * @param id identifies the call for {@link #release}
+   * @param thread the kernel's number of the calling thread
+   * @param isMsync whether it is an {@code msync}, and not an {@code fsync} or {@code fdatasync}
+   * @param arguments the first three arguments
+   */
+  public record Sync(long id, int thread, boolean isMsync, List<Long> arguments) {}
+
   private static final long NANOS_PER_SECOND = 1_000_000_000;
 
   private static final long PR_SET_NO_NEW_PRIVS = 38;
   private static final long SET_MODE_FILTER = 1;
+  private static final long TSYNC = 1;
   private static final long SPEC_ALLOW = 1 << 2;
   private static final long NEW_LISTENER = 1 << 3;
+  private static final long TSYNC_ESRCH = 1 << 4;
   private static final long WAIT_KILLABLE_RECV = 1 << 5;
   private static final long NOTIF_RECV = 0xc0502100L;
   private static final long NOTIF_SEND = 0xc0182101L;
@@ -44,25 +57,43 @@ final class SyncTrap implements AutoCloseable {
 
   /** The numbers of the system calls on one architecture. */
   private record Calls(
-      int fsync, int fdatasync, int seccomp, int prctl, int ioctl, int ppoll, int close) {}
+      int architecture,
+      int fsync,
+      int fdatasync,
+      int msync,
+      int seccomp,
+      int prctl,
+      int ioctl,
+      int ppoll,
+      int close) {}
 
   private static final Map<String, Calls> CALLS =
       Map.of(
-          "Linux amd64", new Calls(74, 75, 317, 157, 16, 271, 3),
-          "Linux aarch64", new Calls(82, 83, 277, 167, 29, 73, 57));
+          "Linux amd64", new Calls(0xc000003e, 74, 75, 26, 317, 157, 16, 271, 3),
+          "Linux aarch64", new Calls(0xc00000b7, 82, 83, 227, 277, 167, 29, 73, 57));
 
   private final Calls calls;
   private final MethodHandle syscall;
   private final int listener;
 
   /**
-   * Installs the filter on the calling thread. The filter stays in effect until the thread exits.
+   * Traps {@code fsync} and {@code fdatasync} of the calling thread, and of the processes that it
+   * starts afterwards. This needs Linux 5.19.
    */
-  SyncTrap() throws IOException {
+  public static SyncTrap forChildren() throws IOException {
+    return new SyncTrap(WAIT_KILLABLE_RECV, false, "5.19");
+  }
+
+  /** Traps the syncs of all threads of this process, {@code msync} too. This needs Linux 5.7. */
+  public static SyncTrap forThisProcess() throws IOException {
+    return new SyncTrap(TSYNC | TSYNC_ESRCH, true, "5.7");
+  }
+
+  private SyncTrap(long scope, boolean trapsMsync, String linuxMin) throws IOException {
     String system = System.getProperty("os.name") + " " + System.getProperty("os.arch");
     Calls known = CALLS.get(system);
     if (known == null) {
-      throw new IOException("syncs cannot be delayed on " + system);
+      throw new IOException("syncs cannot be trapped on " + system);
     }
     calls = known;
     Linker linker = Linker.nativeLinker();
@@ -74,7 +105,11 @@ final class SyncTrap implements AutoCloseable {
             Linker.Option.firstVariadicArg(1));
     try (Arena arena = Arena.ofConfined()) {
       long[] filter = {
+        instruction(LOAD_WORD, 0, 4),
+        instruction(JUMP_IF_EQUAL, 1, calls.architecture()),
+        instruction(RETURN, 0, ALLOW),
         instruction(LOAD_WORD, 0, 0),
+        instruction(JUMP_IF_EQUAL, trapsMsync ? 3 : 2, calls.msync()),
         instruction(JUMP_IF_EQUAL, 2, calls.fsync()),
         instruction(JUMP_IF_EQUAL, 1, calls.fdatasync()),
         instruction(RETURN, 0, ALLOW),
@@ -83,22 +118,22 @@ final class SyncTrap implements AutoCloseable {
       MemorySegment program =
           arena.allocateFrom(
               JAVA_LONG, filter.length, arena.allocateFrom(JAVA_LONG, filter).address());
-      long flags = NEW_LISTENER | WAIT_KILLABLE_RECV | SPEC_ALLOW;
+      long flags = NEW_LISTENER | SPEC_ALLOW | scope;
       boolean permitted = call(calls.prctl(), PR_SET_NO_NEW_PRIVS, 1, 0) == 0;
       listener =
           permitted ? (int) call(calls.seccomp(), SET_MODE_FILTER, flags, program.address()) : -1;
     }
     if (listener < 0) {
       throw new IOException(
-          "the kernel refused the seccomp filter that delays syncs; it needs Linux 5.19");
+          "the kernel refused the seccomp filter that traps syncs; it needs Linux " + linuxMin);
     }
   }
 
   /**
-   * Waits until the filter blocks a sync call, and returns the call's ID. The result is empty if
-   * the wait times out or a signal interrupts it.
+   * Waits until the filter blocks a sync call, and returns that call. The result is empty if the
+   * wait times out or a signal interrupts it.
    */
-  OptionalLong await(long timeoutNanos) {
+  public Optional<Sync> await(long timeoutNanos) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment descriptor = arena.allocateFrom(JAVA_INT, listener, POLLIN);
       MemorySegment timeout =
@@ -107,16 +142,25 @@ final class SyncTrap implements AutoCloseable {
       MemorySegment notification = arena.allocate(NOTIFICATION_BYTES, Long.BYTES);
       return call(calls.ppoll(), descriptor.address(), 1, timeout.address()) == 1
               && call(calls.ioctl(), listener, NOTIF_RECV, notification.address()) == 0
-          ? OptionalLong.of(notification.get(JAVA_LONG, 0))
-          : OptionalLong.empty();
+          ? Optional.of(decode(notification))
+          : Optional.empty();
     }
+  }
+
+  /** Reads a {@code struct seccomp_notif}. */
+  private Sync decode(MemorySegment notification) {
+    return new Sync(
+        notification.get(JAVA_LONG, 0),
+        notification.get(JAVA_INT, 8),
+        notification.get(JAVA_INT, 16) == calls.msync(),
+        LongStream.of(32, 40, 48).mapToObj(at -> notification.get(JAVA_LONG, at)).toList());
   }
 
   /**
    * Lets a blocked sync call proceed. This method does nothing if the process that made the call
    * has been killed.
    */
-  void release(long id) {
+  public void release(long id) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment response = arena.allocateFrom(JAVA_LONG, id, 0, FLAG_CONTINUE << Integer.SIZE);
       var _ = call(calls.ioctl(), listener, NOTIF_SEND, response.address());
