@@ -49,8 +49,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests each rule of the {@code io.cairn.spi.storage} contract.
  *
  * <p>A backend's test extends this class and names the backend; see {@link StorageFixture}. The
- * command line runs this same class, so both give the same verdict. The tests that need other
- * processes have the tag {@code slow}.
+ * command line runs this same class, but without the {@code assert} statements that Maven enables.
+ * The tests that need other processes have the tag {@code slow}.
  */
 public abstract class StorageConformance extends StorageResourceRules {
   @Nested

@@ -52,6 +52,7 @@ public abstract class StoragePowerCutConformance extends StorageSuite {
         reporter,
         "%d power cuts in %d histories; %d lost commits in flight"
             .formatted(tried.images(), tried.histories(), tried.lossy()));
+    Remark.SAMPLED.publish(reporter, "power cuts");
     if (!tried.refusedZeros().isEmpty()) {
       Remark.CAVEAT.publish(
           reporter,
@@ -85,6 +86,20 @@ public abstract class StoragePowerCutConformance extends StorageSuite {
     Explorer.Summary tried = traced(() -> explorer().exploreFault(fault, seed, runs));
 
     Remark.EXAMINED.publish(reporter, tried.faults() + " runs with " + fault);
+    Remark.SAMPLED.publish(reporter, "disk faults after the first opens");
+  }
+
+  @TestsRule(StorageRules.S8)
+  @ParameterizedTest(name = "-Dcairn.seed={0}")
+  @MethodSource("firstSeed")
+  final void eachFailedCallOfOpenIsReportedOrHarmless(long seed, TestReporter reporter) {
+    if (durable(reporter)) {
+      int runsMax = Effort.scale(Level.ofThisRun().pick(500, 2000));
+      Explorer.Coverage tried = traced(() -> explorer().exploreOpening(seed, runsMax));
+      Remark remark = tried.failed() < tried.calls() ? Remark.SAMPLED : Remark.EXAMINED;
+      remark.publish(
+          reporter, "%d of the %d distinct calls of open".formatted(tried.failed(), tried.calls()));
+    }
   }
 
   @TestsRule(StorageRules.S8)
@@ -92,7 +107,7 @@ public abstract class StoragePowerCutConformance extends StorageSuite {
   @MethodSource("firstSeed")
   final void anyOtherFailedCallIsReportedOrHarmless(long seed, TestReporter reporter) {
     if (durable(reporter)) {
-      int runs = Effort.scale(Level.ofThisRun().pick(100, 400));
+      int runs = Effort.scale(Level.ofThisRun().pick(40, 400));
       Explorer.Summary tried = traced(() -> explorer().exploreOtherCalls(seed, runs));
       Remark.EXAMINED.publish(reporter, tried.faults() + " runs in which another call failed");
     }

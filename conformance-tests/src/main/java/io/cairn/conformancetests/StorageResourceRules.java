@@ -37,14 +37,52 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The rules for space (S10) and for closing (S11). */
+/** The cost of operations, and the rules for space (S10) and for closing (S11). */
 abstract class StorageResourceRules extends StorageContentRules {
   /** Enough entries for a reclaim to be stopped before its end. */
   static final int STOPPED_ENTRIES = 10_007;
 
+  private static final int CLOSED_VIEWS = 20_000;
   private static final int LOOKS = 100;
   private static final Duration BETWEEN_LOOKS = Duration.ofMillis(1);
   private static final long RUNNING_NANOS_MAX = 10_000_000_000L;
+
+  @Nested
+  @DisplayName("The cost of an operation does not depend on what it leaves alone")
+  class Cost {
+    /** The contract allows a slow engine, so this is a caveat. */
+    @Test
+    @TestsRule(StorageRules.S1)
+    void growthWithTheStoreIsReported(TestReporter reporter) {
+      List<String> costlier =
+          CostProbe.costlier(
+              filled("small", CostProbe.FEW_ENTRIES), filled("large", CostProbe.MANY_ENTRIES));
+
+      if (!costlier.isEmpty()) {
+        Remark.CAVEAT.publish(reporter, "the cost of " + costlier + " grows with the store");
+      }
+    }
+
+    @Test
+    @TestsRule(StorageRules.S11)
+    void closedViewsCostNothing() {
+      StorageEngine used = filled("used", CostProbe.FEW_ENTRIES);
+      for (int i = 0; i < CLOSED_VIEWS; i++) {
+        CostProbe.step(used, view -> view.scan(ANY, numbered(0), numbered(1)));
+      }
+
+      assertThat(CostProbe.costlier(filled("new", CostProbe.FEW_ENTRIES), used))
+          .as(
+              "the operations that cost over %d times as much after %d views and cursors were"
+                  + " closed; the engine probably still holds them",
+              CostProbe.FACTOR_MAX, CLOSED_VIEWS)
+          .isEmpty();
+    }
+
+    private StorageEngine filled(String name, int entries) {
+      return CostProbe.fill(open(subdirectory(name), TABLES), entries);
+    }
+  }
 
   @Nested
   @TestsRule(StorageRules.S10)

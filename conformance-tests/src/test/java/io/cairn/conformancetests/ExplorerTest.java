@@ -5,18 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.google.common.collect.Maps;
 import com.google.common.io.Closer;
 import io.cairn.conformancetests.AppendingEngine.Variant;
 import io.cairn.conformancetests.disk.Fault;
 import io.cairn.conformancetests.explore.Explorer;
 import io.cairn.conformancetests.explore.Step;
 import io.cairn.conformancetests.explore.Steps;
+import io.cairn.conformancetests.forwarding.ForwardingEngine;
 import io.cairn.conformancetests.powercut.PowerCuts;
 import io.cairn.conformancetests.report.BrokenRule;
 import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageOptions;
+import io.cairn.spi.storage.StorageView;
+import io.cairn.spi.storage.Table;
+import io.cairn.spi.store.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URL;
@@ -25,9 +31,12 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -170,6 +179,72 @@ final class ExplorerTest {
   }
 
   @Test
+  void eachCallOfOpenFailsOrTheCoverageSaysSo() {
+    Explorer.Coverage all = explorer(null).exploreOpening(SEED, 500);
+
+    assertThat(all.failed()).isEqualTo(all.calls()).isGreaterThan(5);
+    assertThat(explorer(null).exploreOpening(SEED, 2))
+        .isEqualTo(new Explorer.Coverage(2, all.calls()));
+  }
+
+  /** Only one of many like calls is harmful, so a sample of each kind would miss it. */
+  @Test
+  void oneHarmfulListingAmongManyIsFound() {
+    Explorer explorer =
+        opening(options -> {
+          for (int i = 0; i < 6; i++) {
+            if (options.directory().toFile().list() == null && i == 3) {
+              var _ = options.directory().resolve("state").toFile().delete();
+            }
+          }
+          return new ModelEngine(options, null);
+        });
+
+    assertThatThrownBy(() -> explorer.exploreOpening(SEED, 500))
+        .hasMessageContainingAll("during open", "not allowed", "replayWithFailedOpens(");
+  }
+
+  @Test
+  void cursorThatEndsEarlyOnceIsNotTakenForALostCommit() {
+    AtomicInteger opens = new AtomicInteger();
+    Explorer explorer =
+        opening(options -> {
+          StorageEngine engine = new ModelEngine(options, null);
+          return opens.incrementAndGet() == 2
+              ? withEmptyFirstView(engine, options.tables())
+              : engine;
+        });
+
+    assertThatThrownBy(() -> explorer.replay(put("01"), Steps.barrier()))
+        .hasMessageContaining("cursor")
+        .extracting("rule")
+        .isEqualTo("S6");
+  }
+
+  @Test
+  void wrongStateIsComparedWithTheNearestAllowedOne() {
+    Explorer explorer =
+        opening(options -> {
+          boolean isNew = Files.notExists(options.directory().resolve("state"));
+          StorageEngine engine = new ModelEngine(options, null);
+          if (isNew) {
+            engine.barrier();
+          } else {
+            engine.commit(
+                Stream.of(1, 2, 4, 5)
+                    .<Mutation>map(i ->
+                        new Mutation.Put(
+                            Steps.A, Bytes.of(new byte[] {i.byteValue()}), Bytes.EMPTY))
+                    .toList());
+          }
+          return engine;
+        });
+
+    assertThatThrownBy(() -> explorer.replay(put("01"), put("02"), put("03"), put("04"), put("05")))
+        .hasMessageContaining("the key \"03\"");
+  }
+
+  @Test
   void programGetsAReportOfPowerCuts() throws IOException {
     PowerCuts.Report sound = new PowerCuts(new ModelBackend(), directory, SEED, 0).run(10);
     PowerCuts.Report flawed =
@@ -179,6 +254,27 @@ final class ExplorerTest {
     assertThat(sound.images()).isEqualTo(10);
     assertThat(sound.failures()).isEmpty();
     assertThat(flawed.failures()).singleElement().asString().contains("the power is cut");
+  }
+
+  private static Step put(String key) {
+    return Steps.commit(Steps.put(Steps.A, key, Steps.noise(0, 0)));
+  }
+
+  private static StorageEngine withEmptyFirstView(StorageEngine engine, List<Table> tables) {
+    AtomicInteger views = new AtomicInteger();
+    return new ForwardingEngine() {
+      @Override
+      public StorageEngine delegate() {
+        return engine;
+      }
+
+      @Override
+      public StorageView view() {
+        return views.incrementAndGet() > 1
+            ? engine.view()
+            : new ModelView(() -> Maps.toMap(tables, _ -> new TreeMap<>()), null);
+      }
+    };
   }
 
   private static void model(Explorer explorer) {

@@ -2,6 +2,7 @@
 package io.cairn.conformancetests.explore;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.cairn.conformancetests.report.BrokenRule;
 import io.cairn.spi.storage.Cursor;
@@ -82,6 +83,19 @@ public final class Contents {
       }
     }
     return Optional.empty();
+  }
+
+  /** The number of keys that are missing, surplus or different, compared with {@code other}. */
+  int distanceTo(Contents other) {
+    int keys = 0;
+    for (Table table : Sets.union(tables.keySet(), other.tables.keySet())) {
+      var difference = Maps.difference(table(table), other.table(table));
+      keys +=
+          difference.entriesOnlyOnLeft().size()
+              + difference.entriesOnlyOnRight().size()
+              + difference.entriesDiffering().size();
+    }
+    return keys;
   }
 
   int size() {

@@ -14,9 +14,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -39,6 +41,18 @@ final class DiskTrials {
   private static final int SECOND_CUTS = 4;
   private static final int CUTS_AFTER_A_FAULT = 4;
 
+  private static final Injection OTHER_CALLS =
+      new Injection("EIO", Fault.FAILED_WRITE, Fault.SHORT_WRITE, Recording::otherSites);
+
+  /** Together these can fail each call that is traced. */
+  private static final List<Injection> IO_ERRORS =
+      List.of(
+          OTHER_CALLS,
+          Injection.of(Fault.FAILED_READ),
+          Injection.of(Fault.FAILED_WRITE),
+          Injection.of(Fault.FAILED_SYNC),
+          Injection.of(Fault.FAILED_RENAME));
+
   private record Run(Recording recording, List<Mark> marks) {
     Mark at(Cut cut) {
       return marks.get(cut.mark());
@@ -46,6 +60,10 @@ final class DiskTrials {
 
     String kindOf(Cut cut) {
       return at(cut).phase() + cut.call() + cut.loss();
+    }
+
+    boolean isInOpen(Fault.Site site) {
+      return site.mark() >= 0 && marks.get(site.mark()).phase() == Phase.DURING_OPEN;
     }
 
     /** File names often contain a counter or a random number, which does not make a new kind. */
@@ -124,39 +142,79 @@ final class DiskTrials {
 
   /** Runs a history up to {@code count} times, with the fault at a different call each time. */
   void inject(Fault fault, List<Step> steps, int count) {
-    inject(new Injection(fault.name(), fault, fault, all -> all.sites(fault)), steps, count);
+    inject(Injection.of(fault), steps, count);
   }
 
   /** Fails the calls that no fault covers. Streams of the JDK report these errors unchecked. */
   void failOtherCalls(List<Step> steps, int count) {
-    inject(
-        new Injection("EIO", Fault.FAILED_WRITE, Fault.SHORT_WRITE, Recording::otherSites),
-        steps,
-        count);
+    inject(OTHER_CALLS, steps, count);
+  }
+
+  /** Fails each distinct call of each open in a history, but at most {@code count} calls. */
+  Explorer.Coverage failOpens(List<Step> steps, int count) {
+    Run rehearsal = rehearse(steps);
+    Map<Fault.Site, Injection> calls = new LinkedHashMap<>();
+    for (Injection fault : IO_ERRORS) {
+      withoutRepetitions(fault.sites().apply(rehearsal.recording())).stream()
+          .filter(rehearsal::isInOpen)
+          .forEach(site -> calls.put(site, fault));
+    }
+    List<Fault.Site> sites = worthTrying(List.copyOf(calls.keySet()), rehearsal::kindOf);
+    int failed = 0;
+    for (Fault.Site site : sampler.pick(sites, count, rehearsal::kindOf)) {
+      Injection fault = Objects.requireNonNull(calls.get(site));
+      failed += tryFault(site, fault, steps, rehearsal) ? 1 : 0;
+    }
+    return new Explorer.Coverage(failed, sites.size());
+  }
+
+  /** Of a loop that reads or writes one file, keeps the first two calls and the last two. */
+  private static List<Fault.Site> withoutRepetitions(List<Fault.Site> sites) {
+    Map<List<?>, List<Fault.Site>> alike = new LinkedHashMap<>();
+    for (Fault.Site site : sites) {
+      boolean mayRepeat = site.call().matches(".*(read|write|seek).*");
+      List<?> kind = mayRepeat ? List.of(site.mark(), site.call(), site.file()) : List.of(site);
+      alike.computeIfAbsent(kind, _ -> new ArrayList<>()).add(site);
+    }
+    alike.values().stream()
+        .filter(loop -> loop.size() > 4)
+        .forEach(loop -> loop.subList(2, loop.size() - 2).clear());
+    return alike.values().stream().flatMap(List::stream).toList();
   }
 
   private record Injection(
-      String name, Fault effect, Fault reportedLike, Function<Recording, List<Fault.Site>> sites) {}
+      String name, Fault effect, Fault reportedLike, Function<Recording, List<Fault.Site>> sites) {
+    static Injection of(Fault fault) {
+      return new Injection(fault.name(), fault, fault, all -> all.sites(fault));
+    }
+  }
 
   private void inject(Injection fault, List<Step> steps, int count) {
     Run rehearsal = rehearse(steps);
     List<Fault.Site> sites =
         worthTrying(fault.sites().apply(rehearsal.recording()), rehearsal::kindOf);
     for (Fault.Site site : sampler.pick(sites, count, rehearsal::kindOf)) {
-      try {
-        attempt(rehearsal.kindOf(site), () -> injectAt(site, fault, steps, rehearsal));
-      } catch (BrokenRule e) {
-        throw new BrokenRule(
-            e.rule(),
-            "%s hits %s of './%s' %s\n%s"
-                .formatted(
-                    fault.name(),
-                    site.call(),
-                    site.file(),
-                    rehearsal.marks().get(site.mark()),
-                    e.getMessage()),
-            e.getCause());
-      }
+      var _ = tryFault(site, fault, steps, rehearsal);
+    }
+  }
+
+  /** Returns whether the fault has hit a call, which it may not if the engine's calls vary. */
+  private boolean tryFault(Fault.Site site, Injection fault, List<Step> steps, Run rehearsal) {
+    int before = faults;
+    try {
+      attempt(rehearsal.kindOf(site), () -> injectAt(site, fault, steps, rehearsal));
+      return faults > before;
+    } catch (BrokenRule e) {
+      throw new BrokenRule(
+          e.rule(),
+          "%s hits %s of './%s' %s\n%s"
+              .formatted(
+                  fault.name(),
+                  site.call(),
+                  site.file(),
+                  rehearsal.marks().get(site.mark()),
+                  e.getMessage()),
+          e.getCause());
     }
   }
 

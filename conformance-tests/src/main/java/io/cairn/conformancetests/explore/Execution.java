@@ -12,10 +12,13 @@ import io.cairn.spi.storage.StorageOptions;
 import io.cairn.spi.storage.StorageSize;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -179,13 +182,31 @@ final class Execution {
         allowed.reversed().stream()
             .filter(state -> state.size() == found.size() && found.findDifference(state).isEmpty())
             .findFirst()
-            .orElseThrow(() ->
-                new BrokenRule(
-                    subject.isDurable() ? "S4" : "S13",
-                    "the engine opens in a state that is not allowed; compared with the oldest"
-                        + " allowed state, "
-                        + found.findDifference(allowed.getFirst()).orElseThrow()));
+            .orElseThrow(() -> blameForOpening(found, allowed));
     enter(Phase.AFTER_OPEN);
+  }
+
+  /** A second scan tells a wrong state from a wrong read of the right one. */
+  private BrokenRule blameForOpening(Contents found, List<Contents> allowed) {
+    RuntimeException rereading = null;
+    try {
+      Optional<String> misread = found.findDifference(Contents.of(engine(), Steps.TABLES));
+      if (misread.isPresent()) {
+        return new BrokenRule(
+            "S6",
+            "two scans of the same state differ, as if a cursor took an error for its end; in the"
+                + " first, "
+                + misread.get());
+      }
+    } catch (RuntimeException e) {
+      rereading = e; // This must not pass for the report of an injected fault.
+    }
+    Contents nearest = Collections.min(allowed, Comparator.comparingInt(found::distanceTo));
+    return new BrokenRule(
+        subject.isDurable() ? "S4" : "S13",
+        "the engine opens in a state that is not allowed; compared with the nearest allowed state, "
+            + found.findDifference(nearest).orElseThrow(),
+        rereading);
   }
 
   private void commit(List<Edit> edits) {

@@ -51,6 +51,14 @@ public final class Explorer {
       List<String> mappedFiles,
       List<String> refusedZeros) {}
 
+  /**
+   * How thoroughly opening was tried.
+   *
+   * @param failed the number of runs in which a call failed
+   * @param calls the number of distinct calls
+   */
+  public record Coverage(int failed, int calls) {}
+
   private final Subject subject;
 
   /** Creates an explorer whose engines live below {@code scratch}. Both directories must exist. */
@@ -126,6 +134,24 @@ public final class Explorer {
     return trials.summary();
   }
 
+  /**
+   * Fails each distinct system call that creates a store or opens it again, one in each run. If
+   * there are more calls than {@code runsMax}, it draws among them.
+   */
+  public Coverage exploreOpening(long seed, int runsMax) {
+    DiskTrials trials = new DiskTrials(subject, seed);
+    List<Coverage> tried = new ArrayList<>();
+    // The open at the end of the history has a synced commit to lose, and a later one to recover.
+    check(
+        List.of(
+            Steps.commit(Steps.put(Steps.AB, "6b", Steps.noise(3, 0))),
+            Steps.barrier(),
+            Steps.commit(Steps.put(Steps.A, "6c", Steps.noise(3, 1)))),
+        "replayWithFailedOpens(",
+        steps -> tried.add(trials.failOpens(steps, runsMax)));
+    return tried.getFirst();
+  }
+
   /** Compares the engine with the model in one history. A history with a race runs many times. */
   public void replay(Step... steps) {
     for (int i = hasRace(List.of(steps)) ? REPLAYED_RACES : 1; i > 0; i--) {
@@ -152,6 +178,11 @@ public final class Explorer {
    */
   public void replayWithOtherCalls(Step... steps) {
     new DiskTrials(subject, 0).failOtherCalls(List.of(steps), 10 * OTHER_CALLS_PER_HISTORY);
+  }
+
+  /** Runs one history once for each distinct system call of its opens, and fails that call. */
+  public void replayWithFailedOpens(Step... steps) {
+    var _ = new DiskTrials(subject, 0).failOpens(List.of(steps), Integer.MAX_VALUE);
   }
 
   private void run(List<Step> steps) {

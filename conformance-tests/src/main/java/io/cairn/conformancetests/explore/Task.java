@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.explore;
 
+import io.cairn.conformancetests.internal.Thrown;
 import io.cairn.conformancetests.internal.Timeouts;
 import io.cairn.conformancetests.report.BrokenRule;
 import java.util.Objects;
@@ -61,10 +62,6 @@ final class Task {
   static BrokenRule blame(Throwable thrown) {
     return thrown instanceof BrokenRule broken
         ? broken
-        : new BrokenRule(
-            Subject.ANY_RULE,
-            "the engine throws %s at %s"
-                .formatted(thrown, Stream.of(thrown.getStackTrace()).limit(2).toList()),
-            thrown);
+        : new BrokenRule(Subject.ANY_RULE, "the engine throws " + Thrown.describe(thrown), thrown);
   }
 }

@@ -17,7 +17,8 @@ public final class Timeouts {
 
   /** The advice when {@link #STEP} has passed. */
   public static final String IF_SLOW =
-      "If the engine is slow and does not hang, raise -Dcairn.history.seconds";
+      "If the engine does not hang, first run the rules S1 and S11, which find work that grows with"
+          + " the store or with closed views. If it is only slow, raise -Dcairn.history.seconds";
 
   private Timeouts() {}
 }

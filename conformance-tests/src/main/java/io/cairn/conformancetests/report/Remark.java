@@ -32,6 +32,8 @@ public enum Remark {
    * weakness.
    */
   CAVEAT("caveat"),
+  /** The test tried only some cases, so another seed may find more. The verdict mentions this. */
+  SAMPLED("sampled"),
   /** The remark describes what the test examined. */
   EXAMINED("examined");
 

@@ -119,6 +119,10 @@ public record Report(
       line.append("; capabilities: ").append(parameters.get(CAPABILITIES));
     }
     Remark.CAVEAT.textsIn(results).forEach(text -> line.append("; caveat: ").append(text));
+    List<String> sampled = Remark.SAMPLED.textsIn(results);
+    if (!sampled.isEmpty()) {
+      line.append("; only sampled: ").append(String.join(", ", sampled));
+    }
     List<String> untried = untried();
     if (!untried.isEmpty()) {
       line.append("; not tried: ").append(String.join(", ", untried));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.report;
 
+import io.cairn.conformancetests.internal.Thrown;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -44,7 +45,11 @@ public final class RuleExplainer implements TestExecutionExceptionHandler {
     if (String.valueOf(thrown.getMessage()).startsWith(message.toString())) {
       throw thrown; // A suite that is nested in another has two explainers.
     }
-    message.append(thrown instanceof AssertionError ? thrown.getMessage() : thrown.toString());
+    if (Thrown.isForeignAssertion(thrown)) {
+      message.append(Thrown.describe(thrown));
+    } else {
+      message.append(thrown instanceof AssertionError ? thrown.getMessage() : thrown.toString());
+    }
     if (thrown instanceof BrokenRule own) {
       throw new BrokenRule(own.rule(), message.toString(), own.getCause());
     }

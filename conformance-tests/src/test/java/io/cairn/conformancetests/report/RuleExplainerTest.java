@@ -26,6 +26,14 @@ final class RuleExplainerTest {
       }
 
       @Test
+      void assertsInALibrary() {
+        AssertionError failed = new AssertionError("end=0x0");
+        failed.setStackTrace(
+            new StackTraceElement[] {new StackTraceElement("org.acme.Log", "seek", "Log.java", 9)});
+        throw failed;
+      }
+
+      @Test
       void throwsNothing() {
         throw new IllegalStateException("no numbers");
       }
@@ -37,11 +45,14 @@ final class RuleExplainerTest {
     Report report = new Examination(CATALOGUE, "a subject").run(SampleSuite.class);
 
     assertThat(report.results().getFirst().failures())
-        .hasSize(2)
+        .hasSize(3)
         .allSatisfy(failure ->
             assertThat(failure.message())
                 .contains("R1: two and two are four\nlikely cause: one was left out\n"))
-        .anySatisfy(failure -> assertThat(failure.message()).contains("expected: 4", "was: 3"))
+        .anySatisfy(failure ->
+            assertThat(failure.message()).contains("expected: 4", "was: 3").doesNotContain("-ea"))
+        .anySatisfy(
+            failure -> assertThat(failure.message()).contains("end=0x0", "Log.java:9", "-ea"))
         .anySatisfy(failure -> assertThat(failure.message()).contains("no numbers"));
   }
 }

@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests;
+
+import static io.cairn.conformancetests.StorageSuite.ANY;
+import static io.cairn.conformancetests.StorageSuite.numbered;
+
+import io.cairn.spi.storage.Cursor;
+import io.cairn.spi.storage.Mutation;
+import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.storage.StorageView;
+import io.cairn.spi.store.Bytes;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/**
+ * Finds the operations that cost far more in one engine than in another. The cost is the processor
+ * time of the calling thread, so waiting for a disk or for a busy processor does not count.
+ */
+final class CostProbe {
+  static final int FEW_ENTRIES = 128;
+  static final int MANY_ENTRIES = 256 * FEW_ENTRIES;
+
+  /** A deeper tree or a colder cache stays far below this factor, and a full pass far above it. */
+  static final int FACTOR_MAX = 16;
+
+  private static final int ROUNDS = 5;
+  private static final long ROUND_NANOS = 2_000_000;
+  private static final Bytes KEY = numbered(FEW_ENTRIES / 2);
+  private static final Bytes VALUE = StorageSuite.noise(40, 0);
+  private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+
+  private record Operation(String name, Consumer<StorageEngine> work) {}
+
+  /** Writes come last, because they leave garbage that reads must skip. */
+  private static final List<Operation> OPERATIONS =
+      List.of(
+          new Operation("size", StorageEngine::size),
+          new Operation("get", engine -> StorageSuite.get(engine, ANY, KEY)),
+          new Operation("scan", engine -> step(engine, view -> view.scan(ANY, KEY, Bytes.EMPTY))),
+          new Operation(
+              "scanReverse",
+              engine -> step(engine, view -> view.scanReverse(ANY, Bytes.EMPTY, Bytes.EMPTY))),
+          new Operation("commit", CostProbe::put),
+          new Operation(
+              "commit and barrier",
+              engine -> {
+                put(engine);
+                engine.barrier();
+              }),
+          new Operation(
+              "range deletion",
+              engine ->
+                  StorageSuite.commit(
+                      engine, new Mutation.DeleteRange(ANY, KEY, KEY.successor()))));
+
+  private CostProbe() {}
+
+  static StorageEngine fill(StorageEngine engine, int entries) {
+    engine.commit(
+        IntStream.range(0, entries)
+            .<Mutation>mapToObj(i -> new Mutation.Put(ANY, numbered(i), VALUE))
+            .toList());
+    engine.barrier();
+    return engine;
+  }
+
+  /** Opens a view and a cursor, reads one entry, and closes both. */
+  static void step(StorageEngine engine, Function<StorageView, Cursor> scan) {
+    try (StorageView view = engine.view();
+        Cursor cursor = scan.apply(view)) {
+      var _ = cursor.next();
+    }
+  }
+
+  /** Names the operations that cost over {@link #FACTOR_MAX} times as much in {@code loaded}. */
+  static List<String> costlier(StorageEngine plain, StorageEngine loaded) {
+    List<String> names = new ArrayList<>();
+    for (Operation operation : OPERATIONS) {
+      // A disturbance only adds time, so the cheapest round counts. The rounds alternate, so that
+      // both engines run the same compiled code.
+      long plainNanos = Long.MAX_VALUE;
+      long loadedNanos = Long.MAX_VALUE;
+      for (int round = 0; round < ROUNDS; round++) {
+        plainNanos = Math.min(plainNanos, nanosOf(operation, plain));
+        loadedNanos = Math.min(loadedNanos, nanosOf(operation, loaded));
+      }
+      if (loadedNanos > FACTOR_MAX * plainNanos) {
+        names.add(operation.name());
+      }
+    }
+    return names;
+  }
+
+  private static long nanosOf(Operation operation, StorageEngine engine) {
+    long begun = THREADS.getCurrentThreadCpuTime();
+    long spent = 0;
+    int calls = 0;
+    while (spent < ROUND_NANOS) {
+      operation.work().accept(engine);
+      calls++;
+      spent = THREADS.getCurrentThreadCpuTime() - begun;
+    }
+    return spent / calls;
+  }
+
+  private static void put(StorageEngine engine) {
+    StorageSuite.commit(engine, new Mutation.Put(ANY, KEY, VALUE));
+  }
+}
