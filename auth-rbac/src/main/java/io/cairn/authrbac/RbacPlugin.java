@@ -13,7 +13,6 @@ import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.plugin.Settings;
 import io.cairn.spi.tls.TlsProvider;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -27,7 +26,7 @@ public final class RbacPlugin implements AccessPlugin {
 
   /** Creates the plugin, which draws tokens and salts from the platform's secure generator. */
   public RbacPlugin() {
-    this.secrets = SecureRandom::new;
+    this.secrets = RbacAuthenticator::secureSecrets;
   }
 
   /** Creates the plugin for a simulation, whose tokens and salts must repeat with its seed. */

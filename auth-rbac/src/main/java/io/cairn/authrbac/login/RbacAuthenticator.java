@@ -17,6 +17,7 @@ import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.tls.TlsProvider;
 import jakarta.inject.Singleton;
+import java.security.SecureRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
@@ -66,6 +67,11 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
             .map(issuer -> new IssuerTokens(issuer, options, tls, scheduler, time, log))
             .orElse(null);
     this.refusals = new RefusalLog(log, time);
+  }
+
+  /** Returns the platform's secure generator. */
+  public static RandomGenerator secureSecrets() {
+    return new SecureRandom();
   }
 
   @Override

@@ -37,7 +37,7 @@ import java.util.stream.Stream;
  * <p>An option takes the first of these values: the given one, the system property {@code
  * cairn.option.NAME} (which {@code --option} sets), its environment variable, and its default.
  */
-public final class FixedSettings extends GivenSettings {
+public final class FixedSettings {
   private static final long CLIENT_BYTES = 64 << 20;
   private static final EventLog LOG =
       new JsonEventLog(
@@ -45,11 +45,7 @@ public final class FixedSettings extends GivenSettings {
           EventLog.Level.WARN,
           JsonEventLog.Form.CONSOLE);
 
-  private final Supplier<Path> directory = Suppliers.memoize(() -> Scratch.create("cairn-member"));
-
-  private FixedSettings(Plugin plugin, Map<String, String> fixed) {
-    super(plugin.options(), withEnvironment(plugin, fixed));
-  }
+  private FixedSettings() {}
 
   private static Map<String, String> withEnvironment(Plugin plugin, Map<String, String> fixed) {
     Map<String, String> given = new TreeMap<>(fixed);
@@ -69,7 +65,7 @@ public final class FixedSettings extends GivenSettings {
    * @throws IllegalArgumentException if the plugin does not declare or accept an option
    */
   public static Settings of(Plugin plugin, Map<String, String> given) {
-    Settings settings = new FixedSettings(plugin, given);
+    Settings settings = new WithDirectory(plugin, given);
     plugin.check(settings);
     UsedOptions.add(plugin, settings);
     return settings;
@@ -102,13 +98,22 @@ public final class FixedSettings extends GivenSettings {
     return PluginContext.of(settings, Stream.concat(Stream.of(parts), usual).toArray());
   }
 
-  @Override
-  public Path dataDirectory() {
-    return directory.get();
-  }
+  private static final class WithDirectory extends GivenSettings {
+    private final Supplier<Path> directory =
+        Suppliers.memoize(() -> Scratch.create("cairn-member"));
 
-  @Override
-  public void warn(String message, String field, String value) {
-    LOG.warn(message, EventLog.field(field, value));
+    WithDirectory(Plugin plugin, Map<String, String> fixed) {
+      super(plugin.options(), withEnvironment(plugin, fixed));
+    }
+
+    @Override
+    public Path dataDirectory() {
+      return directory.get();
+    }
+
+    @Override
+    public void warn(String message, String field, String value) {
+      LOG.warn(message, EventLog.field(field, value));
+    }
   }
 }

@@ -30,6 +30,8 @@ final class ArchitectureTest {
           new Row("CONSENSUS_KNOWS_NO_TRANSPORT", ModuleRules.CONSENSUS_KNOWS_NO_TRANSPORT),
           new Row("CONSTRUCTOR_INJECTION_ONLY", CodeRules.CONSTRUCTOR_INJECTION_ONLY),
           new Row("CORE_IS_A_PURE_FUNCTION", CodeRules.CORE_IS_A_PURE_FUNCTION),
+          new Row("FLOORS_DEPEND_DOWNWARD", ModuleRules.FLOORS_DEPEND_DOWNWARD),
+          new Row("MODULES_PROVIDE_ONLY_PLUGINS", ModuleRules.MODULES_PROVIDE_ONLY_PLUGINS),
           new Row("NO_JAVAX_INJECT", CodeRules.NO_JAVAX_INJECT),
           new Row("NO_PACKAGE_CYCLES", ModuleRules.NO_PACKAGE_CYCLES),
           new Row("NO_STANDARD_STREAMS", CodeRules.NO_STANDARD_STREAMS),
@@ -37,7 +39,6 @@ final class ArchitectureTest {
           new Row("ONLY_ASSEMBLERS_NAME_PLUGINS", ModuleRules.ONLY_ASSEMBLERS_NAME_PLUGINS),
           new Row("OUTSIDE_ONLY_THROUGH_ENVIRONMENT", CodeRules.OUTSIDE_ONLY_THROUGH_ENVIRONMENT),
           new Row("PLUGINS_KNOW_ONLY_THE_SPI", ModuleRules.PLUGINS_KNOW_ONLY_THE_SPI),
-          new Row("SERVER_KNOWS_NO_TOOL", ModuleRules.SERVER_KNOWS_NO_TOOL),
           new Row("SPI_IS_SELF_CONTAINED", ModuleRules.SPI_IS_SELF_CONTAINED),
           new Row("SPI_STATES_ITS_THREADING", ModuleRules.SPI_STATES_ITS_THREADING));
 

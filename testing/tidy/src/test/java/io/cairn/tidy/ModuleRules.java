@@ -3,6 +3,7 @@ package io.cairn.tidy;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -14,11 +15,15 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import dagger.Module;
+import dagger.multibindings.IntoSet;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.plugin.Plugin;
 import io.cairn.spi.storage.StorageBackend;
+import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
 
 /**
  * The permitted dependencies between modules.
@@ -51,6 +56,21 @@ final class ModuleRules {
           "interceptorratelimit",
           "networkgrpc",
           "tls");
+
+  /**
+   * The floors from the bottom up. A change to a command of cli cannot break a server. Plugins have
+   * rules of their own.
+   */
+  private static final List<Set<String>> FLOORS =
+      List.of(
+          Set.of("spi"),
+          Set.of("apiprotos", "certificates", "coordination", "environment", "grpctls"),
+          Set.of("client", "http2", "kernel"),
+          Set.of("restore"),
+          Set.of("archive"),
+          Set.of("member"),
+          Set.of("operations"),
+          Set.of("cli", "server"));
 
   static final ArchRule SPI_IS_SELF_CONTAINED =
       classes()
@@ -86,16 +106,30 @@ final class ModuleRules {
           .should(dependOnlyOnModulesWhere("are not plugins", (from, to) -> !isPlugin(to)))
           .because("what is chosen by configuration must not be wired in by name");
 
-  static final ArchRule SERVER_KNOWS_NO_TOOL =
-      noClasses()
-          .that()
-          .resideOutsideOfPackage("..io.cairn.cli..")
+  static final ArchRule FLOORS_DEPEND_DOWNWARD =
+      classes()
+          .that(describe("belong to a floor", type -> floorOf(moduleNameOf(type)) >= 0))
           .and()
           .doNotHaveFullyQualifiedName("io.cairn.distribution.UtlMain")
+          .should(
+              dependOnlyOnModulesWhere(
+                  "are on a lower floor",
+                  (from, to) -> isPlugin(to) || (floorOf(to) >= 0 && floorOf(to) < floorOf(from))))
+          .because("a module can be understood without those above it");
+
+  static final ArchRule MODULES_PROVIDE_ONLY_PLUGINS =
+      methods()
+          .that(
+              describe(
+                  "belong to a public Dagger module",
+                  method ->
+                      method.getOwner().isAnnotatedWith(Module.class)
+                          && isVisible(method.getOwner())))
           .should()
-          .dependOnClassesThat()
-          .resideInAPackage("..io.cairn.cli..")
-          .because("a change to a command must not be able to break a member");
+          .beAnnotatedWith(IntoSet.class)
+          .andShould()
+          .haveRawReturnType(Plugin.class)
+          .because("a plugin is a factory, and a host creates its part through a PluginContext");
 
   static final ArchRule CONSENSUS_KNOWS_NO_TRANSPORT =
       noClasses()
@@ -142,6 +176,14 @@ final class ModuleRules {
 
   private ModuleRules() {}
 
+  /** Returns -1 for a module without a floor. */
+  private static int floorOf(String module) {
+    return IntStream.range(0, FLOORS.size())
+        .filter(floor -> FLOORS.get(floor).contains(module))
+        .findFirst()
+        .orElse(-1);
+  }
+
   private static boolean isPlugin(String module) {
     return module.startsWith("backend") || PLUGINS.contains(module);
   }
@@ -178,10 +220,11 @@ final class ModuleRules {
 
   private static String moduleNameOf(JavaClass type) {
     if (type.getPackageName().equals("io.cairn.distribution.standard")) {
-      return "standard"; // The other packages of io.cairn.distribution are the module server.
+      return "standard";
     }
     String module = Product.moduleOf(type);
-    return module == null ? "" : module;
+    // The module server also holds its public face, io.cairn.distribution.
+    return module == null ? "" : module.equals("distribution") ? "server" : module;
   }
 
   private static boolean isVisible(JavaClass type) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.tidy;
 
+import com.google.common.base.Suppliers;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -9,6 +10,7 @@ import com.tngtech.archunit.core.importer.Location;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -28,13 +30,17 @@ final class Product {
   private static final Pattern MODULE =
       Pattern.compile("(?:^|\\.)io\\.cairn\\.([a-z0-9]+)(?:\\.|$)");
 
+  private static final Supplier<JavaClasses> MAIN =
+      Suppliers.memoize(() ->
+          imported(
+              SourceTree.ofThisBuild().modules().stream().map(m -> m.resolve("target/classes")),
+              _ -> true));
+
   private Product() {}
 
   /** The classes of the product. */
   static JavaClasses mainClasses() {
-    return imported(
-        SourceTree.ofThisBuild().modules().stream().map(m -> m.resolve("target/classes")),
-        _ -> true);
+    return MAIN.get();
   }
 
   /** Returns the published suites and the tests of all other modules, if they are wanted. */

@@ -1,144 +1,122 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.tidy;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.lang.reflect.Modifier;
-import java.util.ArrayList;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaCodeUnit;
+import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaMember;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.JavaType;
+import com.tngtech.archunit.core.domain.properties.HasModifiers;
+import dagger.Module;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javax.tools.JavaFileManager;
-import javax.tools.JavaFileObject;
-import javax.tools.JavaFileObject.Kind;
-import javax.tools.StandardLocation;
-import javax.tools.ToolProvider;
 
-/** The classes that other people's programs are compiled against. */
+/** Finds the stable classes: those that the manual or an example shows, and all that they reach. */
 final class PublishedApi {
-  /** Every public class in these packages and their subpackages. */
-  private static final List<String> PACKAGES =
-      List.of(
-          "io.cairn.client",
-          "io.cairn.conformancetests",
-          "io.cairn.junit",
-          "io.cairn.simulator.suite",
-          "io.cairn.spi");
+  /** Matches the classes that may be stable, apart from the Dagger modules of plugins. */
+  private static final Pattern PUBLISHABLE =
+      Pattern.compile(
+          """
+          (?x)io\\.cairn\\.(?!.*\\.internal\\.)(
+            (spi|conformancetests|junit|distribution|simulator\\.suite)\\..*
+            | client\\.\\w+ | backend\\w+\\.\\w+Backend | simulator\\.parts\\.Parts
+            | apigrpc\\.GrpcServices | authrbac\\.RbacPlugin | networkgrpc\\.GrpcNetworkPlugin
+            | tls\\.(CertificateAuthority|KeyMaterial|PemTlsPlugin|Protocols|TlsOptions))
+          """);
 
-  /** The subpackages that are not published. */
-  private static final List<String> INTERNAL =
-      List.of("io.cairn.client.remote.", "io.cairn.conformancetests.internal.");
+  private static final List<String> PAGES =
+      List.of("docs/use", "docs/operate", "docs/extend", "examples");
+  private static final List<String> PROJECTS =
+      List.of("examples", "core/cli/src/main/resources/io/cairn/cli/templates");
 
-  /** Single classes, with their nested classes. */
-  private static final List<String> CLASSES =
-      List.of(
-          "io.cairn.apigrpc.GrpcServices",
-          "io.cairn.authrbac.RbacPlugin",
-          "io.cairn.backendlmdb.LmdbBackend",
-          "io.cairn.backendmemory.MemoryBackend",
-          "io.cairn.backendrocksdb.RocksDbBackend",
-          "io.cairn.backendsqlite.SqliteBackend",
-          "io.cairn.distribution.Distribution",
-          "io.cairn.distribution.EmbeddedServer",
-          "io.cairn.distribution.KeyWatch",
-          "io.cairn.distribution.Main",
-          "io.cairn.distribution.StartException",
-          "io.cairn.distribution.config.ConfigException",
-          "io.cairn.networkgrpc.GrpcNetworkPlugin",
-          "io.cairn.simulator.parts.Parts",
-          "io.cairn.tls.CertificateAuthority",
-          "io.cairn.tls.KeyMaterial",
-          "io.cairn.tls.PemTlsPlugin",
-          "io.cairn.tls.TlsOptions");
-
-  /** Programs name these classes but call none of their methods. */
-  private static final List<String> NAMES =
-      List.of(
-          "io.cairn.apigrpc.GrpcJavaTransportModule",
-          "io.cairn.apigrpc.GrpcTransportModule",
-          "io.cairn.apihttp.HttpApiModule",
-          "io.cairn.archives3.S3ArchiveModule",
-          "io.cairn.authrbac.RbacModule",
-          "io.cairn.backendlmdb.LmdbBackendModule",
-          "io.cairn.backendmemory.MemoryBackendModule",
-          "io.cairn.backendrocksdb.RocksDbBackendModule",
-          "io.cairn.backendsqlite.SqliteBackendModule",
-          "io.cairn.consensuspostgres.PostgresConsensusModule",
-          "io.cairn.consensusraft.runtime.RaftConsensusModule",
-          "io.cairn.distribution.DropInModule",
-          "io.cairn.interceptorratelimit.RateLimitModule",
-          "io.cairn.networkgrpc.GrpcPeerNetworkModule",
-          "io.cairn.tls.TlsModule");
-
-  /** Dagger generates classes with these names. */
-  private static final Pattern GENERATED = Pattern.compile(".*(\\.Dagger|_).*");
+  private static final Pattern CODE = Pattern.compile("(?s)```java.*?```|`[^`\n]+`");
+  private static final Pattern CLASS_NAME = Pattern.compile("\\b[A-Z]\\w+");
+  private static final Pattern IMPORT =
+      Pattern.compile("(?<=import |import static )io\\.cairn\\.[a-z0-9.]+[A-Z]\\w+");
 
   private PublishedApi() {}
 
-  /** The published top-level classes. */
-  static List<Class<?>> classes() {
-    return Stream.concat(
-            PACKAGES.stream().flatMap(PublishedApi::topLevelClasses),
-            Stream.concat(CLASSES.stream(), NAMES.stream()).map(PublishedApi::requirePublic))
-        .toList();
-  }
+  /** The stable top-level classes, sorted by name. */
+  static SortedSet<JavaClass> classes() {
+    JavaClasses all = Product.mainClasses();
+    Set<String> named =
+        find(CODE, PAGES, ".md")
+            .flatMap(code -> CLASS_NAME.matcher(code).results().map(MatchResult::group))
+            .collect(Collectors.toSet());
+    Deque<JavaClass> found = new ArrayDeque<>();
+    find(IMPORT, PROJECTS, ".java").filter(all::contain).map(all::get).forEach(found::add);
+    all.stream()
+        .filter(type -> isVisible(type) && type.isTopLevelClass() && isPublishable(type))
+        .filter(type -> named.contains(type.getSimpleName()) || type.isAnnotatedWith(Module.class))
+        .forEach(found::add);
 
-  /** The published top-level classes, as the rows of a Markdown table: one for each package. */
-  static String asTable() {
-    Map<String, SortedSet<String>> packages = new TreeMap<>();
-    classes()
-        .forEach(type ->
-            packages
-                .computeIfAbsent(type.getPackageName(), _ -> new TreeSet<>())
-                .add(
-                    "`%s`%s"
-                        .formatted(
-                            type.getSimpleName(), NAMES.contains(type.getName()) ? "\\*" : "")));
-    StringBuilder rows = new StringBuilder();
-    packages.forEach(
-        (name, types) -> rows.append("| `%s` | %s |\n".formatted(name, String.join(", ", types))));
-    return rows.toString();
-  }
-
-  private static Stream<Class<?>> topLevelClasses(String packageName) {
-    List<String> names = new ArrayList<>();
-    try (JavaFileManager files =
-        ToolProvider.getSystemJavaCompiler().getStandardFileManager(null, null, null)) {
-      for (JavaFileObject file :
-          files.list(StandardLocation.CLASS_PATH, packageName, Set.of(Kind.CLASS), true)) {
-        names.add(files.inferBinaryName(StandardLocation.CLASS_PATH, file));
+    SortedSet<JavaClass> stable = new TreeSet<>(Comparator.comparing(JavaClass::getName));
+    while (!found.isEmpty()) {
+      JavaClass type = all.get(found.remove().getName().replaceFirst("\\$.*", ""));
+      if (isVisible(type) && stable.add(type)) {
+        all.stream()
+            .filter(each -> (each.getName() + "$").startsWith(type.getName() + "$"))
+            .filter(PublishedApi::isVisible)
+            .flatMap(PublishedApi::reachedBy)
+            .filter(each -> all.contain(each.getName()))
+            .forEach(found::add);
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
-    if (names.isEmpty()) {
-      throw new IllegalArgumentException("the published package " + packageName + " is missing");
-    }
-    return names.stream()
-        .filter(name -> INTERNAL.stream().noneMatch(name::startsWith))
-        .filter(name -> !name.contains("$") && !GENERATED.matcher(name).matches())
-        .<Class<?>>map(PublishedApi::load)
-        .filter(type -> Modifier.isPublic(type.getModifiers()));
+    return stable;
   }
 
-  private static Class<?> requirePublic(String name) {
-    Class<?> type = load(name);
-    if (!Modifier.isPublic(type.getModifiers())) {
-      throw new IllegalArgumentException("the published class " + name + " is not public");
-    }
-    return type;
+  static boolean isPublishable(JavaClass type) {
+    return PUBLISHABLE.matcher(type.getName()).matches()
+        || (type.isAnnotatedWith(Module.class) && type.getSimpleName().endsWith("Module"));
   }
 
-  private static Class<?> load(String name) {
-    try {
-      return Class.forName(name, false, PublishedApi.class.getClassLoader());
-    } catch (ClassNotFoundException e) {
-      throw new IllegalArgumentException("the published class " + name + " is missing", e);
-    }
+  private static Stream<JavaClass> reachedBy(JavaClass type) {
+    Stream<JavaClass> cases =
+        type.reflect().isSealed() ? type.getSubclasses().stream() : Stream.empty();
+    Stream<JavaClass> ofMembers =
+        type.getAllMembers().stream()
+            .filter(member -> isVisible(member) && !isOpaque(type))
+            .flatMap(PublishedApi::typesOf)
+            .flatMap(each -> each.getAllInvolvedRawTypes().stream());
+    return Stream.of(type.getAllClassesSelfIsAssignableTo().stream(), cases, ofMembers)
+        .flatMap(each -> each);
+  }
+
+  /** Programs name a module, and only pass on what the simulator's parts hold. */
+  private static boolean isOpaque(JavaClass type) {
+    return type.isAnnotatedWith(Module.class) || type.getName().endsWith(".simulator.parts.Parts");
+  }
+
+  private static Stream<? extends JavaType> typesOf(JavaMember member) {
+    return member instanceof JavaCodeUnit code
+        ? Stream.of(
+                code.getParameterTypes(), code.getExceptionTypes(), List.of(code.getReturnType()))
+            .flatMap(List::stream)
+        : Stream.of(((JavaField) member).getType());
+  }
+
+  private static boolean isVisible(HasModifiers declared) {
+    return declared.getModifiers().contains(JavaModifier.PUBLIC)
+        || declared.getModifiers().contains(JavaModifier.PROTECTED);
+  }
+
+  private static Stream<String> find(Pattern pattern, List<String> directories, String suffix) {
+    Path root = SourceTree.ofThisBuild().root();
+    return directories.stream()
+        .flatMap(name -> new SourceTree(root.resolve(name)).filesEndingIn(suffix).stream())
+        .flatMap(file -> pattern.matcher(SourceTree.read(file)).results())
+        .map(MatchResult::group);
   }
 }

@@ -12,7 +12,7 @@ public final class Facade {
     return backend instanceof LeakyBackend;
   }
 
-  @Breaks("SERVER_KNOWS_NO_TOOL")
+  @Breaks("FLOORS_DEPEND_DOWNWARD")
   boolean isTool(Object program) {
     return program instanceof Cairnutl;
   }
