@@ -116,7 +116,7 @@ public final class WindowComparison implements MetricSource {
     long now = context.time().nanos();
     boolean isDisputed = context.memberStatus().isDisputed();
     boolean isDue = state.compactRevision() != passCompactRevision || now - nextPassNanos >= 0;
-    if (isDisputed ? pass == null || !pass.beganInDispute : pass == null && isDue) {
+    if (pass == null && (isDue || isDisputed)) {
       pass = new Pass(OLDEST, state.revision());
       pass.beganInDispute = isDisputed;
       postponeNextPass();
@@ -139,7 +139,9 @@ public final class WindowComparison implements MetricSource {
                   isComparing = false;
                   restartIfJoined();
                   announce();
-                  if (isDisputed && !current.next.equals(from)) {
+                  boolean goesOn =
+                      pass == null ? !current.beganInDispute : !current.next.equals(from);
+                  if (isDisputed && goesOn) {
                     step(); // No client is served, so nothing is gained by a pause.
                   }
                 },
