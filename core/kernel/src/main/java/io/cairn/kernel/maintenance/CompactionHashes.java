@@ -27,11 +27,6 @@ final class CompactionHashes {
     }
   }
 
-  /** Returns the hash from the latest compaction, or null if no hash has been stored yet. */
-  synchronized @Nullable Outcome newest() {
-    return hashes.peekLast();
-  }
-
   synchronized @Nullable Outcome find(long revision) {
     for (Outcome hash : hashes) {
       if (hash.hashRevision() == revision) {

@@ -212,8 +212,8 @@ final class HashVote {
       this.raisesAlarms = raisesAlarms;
     }
 
-    /** Acts on hashes that differ. Returns whether there was anything new to report. */
-    boolean judge(long revision, MemberHashes hashes) {
+    /** Acts on hashes that differ. */
+    void judge(long revision, MemberHashes hashes) {
       boolean isNew = reportedMembers.addAll(hashes.atFault()) || !isReported;
       isReported = true;
       if (isNew) {
@@ -226,7 +226,6 @@ final class HashVote {
         propose(
             isDisputed ? Alarm.Action.ACTIVATE : Alarm.Action.DEACTIVATE, AlarmRegistry.DISPUTE);
       }
-      return isNew;
     }
   }
 }

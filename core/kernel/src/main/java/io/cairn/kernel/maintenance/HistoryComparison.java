@@ -22,9 +22,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Detects members whose data differs from that of the others.
  *
- * <p>{@link WindowComparison} covers the whole store over time. In a small store, every member also
- * hashes its history at each compaction, as earlier releases do. The leader only collects these
- * hashes. It repeats that until all members report the same hash, or until the next compaction.
+ * <p>{@link WindowComparison} covers the whole store over time.
  *
  * <p>An operator can also enable a full comparison, in which every member reads all its data. That
  * comparison runs periodically, or before a member starts to serve clients.
@@ -42,14 +40,8 @@ public final class HistoryComparison {
   private final DamagedStorage damage;
   private final Comparisons intervals;
 
-  // The latest compact revision for which all members reported the same hash. Only the lane
-  // accesses this field.
-  private long comparedRevision;
+  // Only the lane accesses this field.
   private boolean stopped;
-
-  // The latest compact revision with a hash mismatch. Only the lane accesses these fields.
-  private long reportedRevision;
-  private HashVote.Case reported;
 
   /** Creates the task, which begins comparing members once {@link #start} is called. */
   public HistoryComparison(
@@ -62,7 +54,6 @@ public final class HistoryComparison {
     this.context = context;
     this.vote = new HashVote(context, members, calls, damage);
     this.windows = new WindowComparison(context, maintenance, members, calls, vote);
-    this.reported = vote.newCase();
     this.maintenance = maintenance;
     this.hashes = maintenance.compactionHashes();
     this.intervals = context.options().cluster().comparisons();
@@ -86,7 +77,9 @@ public final class HistoryComparison {
     context.background().execute(() -> stopped = true);
   }
 
-  /** Responds to the leader's request for the hash that this member computed at a compaction. */
+  /**
+   * Responds with the hash that this member computed at a compaction. A leader of R8 asks for it.
+   */
   public CompletionStage<PeerResponse> serve(PeerRequest.CompactionHash request) {
     Outcome hash = hashes.find(request.revision());
     return CompletableFuture.completedFuture(
@@ -101,49 +94,8 @@ public final class HistoryComparison {
     if (stopped) {
       return;
     }
-    Outcome newest = hashes.newest();
-    if (newest != null
-        && newest.hashRevision() > comparedRevision
-        && context.memberStatus().leadership().self()) {
-      compare(newest);
-    }
     windows.step();
     context.scheduler().after(intervals.freedNanos(), context.background(), this::due);
-  }
-
-  private void compare(Outcome own) {
-    PeerRequest request = new PeerRequest.CompactionHash(own.hashRevision());
-    var _ =
-        ask(own, request, HashVote.RESPONSE_NANOS_MAX)
-            .thenAcceptAsync(
-                hashes -> judgeCompaction(own.hashRevision(), hashes),
-                context.background()::execute);
-  }
-
-  private void judgeCompaction(long revision, MemberHashes hashes) {
-    if (hashes.differ()) {
-      if (revision != reportedRevision) {
-        reportedRevision = revision;
-        reported = vote.newCase();
-      }
-      if (reported.judge(revision, hashes)) {
-        logIfComplete(revision, hashes);
-      }
-    } else if (hashes.isComplete()) {
-      comparedRevision = revision;
-      logIfComplete(revision, hashes);
-    }
-  }
-
-  private void logIfComplete(long revision, MemberHashes hashes) {
-    if (hashes.isComplete() && hashes.members().size() > 1) {
-      context
-          .log()
-          .info(
-              "finished compaction hash check",
-              field("revision", revision),
-              field("equal", !hashes.differ()));
-    }
   }
 
   private void judgeContent(Content content) {
@@ -190,7 +142,11 @@ public final class HistoryComparison {
         .hashForComparison(0)
         .thenCompose(hash -> {
           Outcome own = new Outcome(hash.hash(), hash.compactRevision(), hash.hashRevision());
-          return ask(own, new PeerRequest.ContentHash(own.hashRevision()), CONTENT_NANOS_MAX)
+          return vote.ask(
+                  CompletableFuture.completedFuture(toResponse(own)),
+                  own.compactRevision(),
+                  new PeerRequest.ContentHash(own.hashRevision()),
+                  CONTENT_NANOS_MAX)
               .thenApply(known -> new Content(own, warnIfIncomplete(known)));
         });
   }
@@ -240,13 +196,5 @@ public final class HistoryComparison {
         .pass()
         .thenCompose(_ -> maintenance.hashForComparison(request.revision()))
         .thenApply(hash -> new CompactionHash(hash.hash(), hash.compactRevision()));
-  }
-
-  private CompletableFuture<MemberHashes> ask(Outcome own, PeerRequest request, long timeoutNanos) {
-    return vote.ask(
-        CompletableFuture.completedFuture(toResponse(own)),
-        own.compactRevision(),
-        request,
-        timeoutNanos);
   }
 }

@@ -11,6 +11,7 @@ import io.cairn.kernel.snapshot.TestMember;
 import io.cairn.kernel.virtual.CrashingEngine;
 import io.cairn.kernel.virtual.LocalNetwork;
 import io.cairn.kernel.virtual.MemoryEngines;
+import io.cairn.kernel.virtual.Metrics;
 import io.cairn.spi.consensus.Configuration;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Caller;
@@ -41,11 +42,18 @@ final class HistoryComparisonTest {
    */
   private final Map<Long, Integer> errors = new HashMap<>();
 
+  /** Off, only a comparison of all data can find a difference. */
+  private boolean comparesWindows = true;
+
   private TestMember leader;
+  private PeerCalls outsider;
 
   @BeforeEach
   void start() {
     leader = TestMember.leader(time, network, new CrashingEngine(), new MemoryEngines());
+    LocalNetwork.Endpoint asking = network.join(9, "http://127.0.0.9:2380");
+    asking.reach(TestMember.LEADER, List.of("http://127.0.0.1:2380"));
+    outsider = new PeerCalls(asking);
     add(false);
     add(false);
   }
@@ -60,8 +68,7 @@ final class HistoryComparisonTest {
             .orElseThrow();
     others.add(member.id());
     errors.put(member.id(), 0);
-    new PeerCalls(network.join(member.id(), url))
-        .serve(request -> CompletableFuture.completedFuture(serve(member.id(), request)));
+    new PeerCalls(network.join(member.id(), url)).serve(request -> serve(member.id(), request));
   }
 
   @AfterEach
@@ -69,22 +76,25 @@ final class HistoryComparisonTest {
     leader.close();
   }
 
-  private PeerResponse serve(long member, PeerRequest request) {
+  private CompletableFuture<PeerResponse> serve(long member, PeerRequest request) {
     if (request instanceof PeerRequest.Contradicted) {
       contradicted.add(member);
     }
     Integer error = errors.get(member);
-    long revision =
-        switch (request) {
-          case PeerRequest.CompactionHash question -> question.revision();
-          case PeerRequest.ContentHash question -> question.revision();
-          default -> 0;
-        };
+    if (error != null && comparesWindows && request instanceof PeerRequest.WindowHash) {
+      return askLeader(request)
+          .thenApply(response ->
+              response instanceof PeerResponse.CompactionHash own
+                  ? new PeerResponse.CompactionHash(own.hash() + error, own.compactRevision())
+                  : response);
+    }
+    long revision = request instanceof PeerRequest.ContentHash question ? question.revision() : 0;
     if (error == null || revision == 0) {
-      return new PeerResponse.NotNow();
+      return CompletableFuture.completedFuture(new PeerResponse.NotNow());
     }
     var own = leader.hash(revision);
-    return new PeerResponse.CompactionHash(own.hash() + error, own.compactRevision());
+    return CompletableFuture.completedFuture(
+        new PeerResponse.CompactionHash(own.hash() + error, own.compactRevision()));
   }
 
   private void compact() {
@@ -109,7 +119,7 @@ final class HistoryComparisonTest {
     compact();
 
     assertThat(alarms()).isEmpty();
-    assertThat(leader.logged).containsOnlyOnce("finished compaction hash check");
+    assertThat(Metrics.sum(leader.kernel, "cairn_members_equal_timestamp_seconds")).isPositive();
   }
 
   @Test
@@ -199,10 +209,11 @@ final class HistoryComparisonTest {
 
   @Test
   void allDataIsComparedAsOftenAsTheOperatorWants() {
+    comparesWindows = false;
     leader.put("key", "value", 0);
     errors.put(others.getFirst(), 1);
     time.passMillis(59 * MINUTE_MILLIS);
-    assertThat(alarms()).isEmpty(); // Nothing was compacted.
+    assertThat(alarms()).isEmpty();
 
     time.passMillis(2 * MINUTE_MILLIS);
 
@@ -260,9 +271,10 @@ final class HistoryComparisonTest {
   }
 
   private PeerResponse askForContentHash(long revision) {
-    LocalNetwork.Endpoint asking = network.join(9, "http://127.0.0.9:2380");
-    asking.reach(TestMember.LEADER, List.of("http://127.0.0.1:2380"));
-    PeerRequest request = new PeerRequest.ContentHash(revision);
-    return leader.done(new PeerCalls(asking).ask(TestMember.LEADER, request, 1_000_000));
+    return leader.done(askLeader(new PeerRequest.ContentHash(revision)));
+  }
+
+  private CompletableFuture<PeerResponse> askLeader(PeerRequest request) {
+    return outsider.ask(TestMember.LEADER, request, 1_000_000_000).toCompletableFuture();
   }
 }
