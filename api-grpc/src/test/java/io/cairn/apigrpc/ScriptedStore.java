@@ -12,6 +12,7 @@ import io.cairn.spi.store.ClusterService;
 import io.cairn.spi.store.CompactRequest;
 import io.cairn.spi.store.DeleteRequest;
 import io.cairn.spi.store.DeleteResult;
+import io.cairn.spi.store.Footprint;
 import io.cairn.spi.store.HeaderResult;
 import io.cairn.spi.store.KvService;
 import io.cairn.spi.store.LeaseService;
@@ -24,6 +25,7 @@ import io.cairn.spi.store.RangeAnswer;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.RangeResult;
 import io.cairn.spi.store.RangeStream;
+import io.cairn.spi.store.RangeUsage;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.ResponseHeader;
 import io.cairn.spi.store.StoreException;
@@ -183,6 +185,23 @@ public final class ScriptedStore implements StoreService {
       public CompletionStage<HeaderResult> compact(Caller caller, CompactRequest request) {
         return done(caller, request, new HeaderResult(HEADER));
       }
+
+      @Override
+      public CompletionStage<RangeUsage> usage(Caller caller, RangeUsage.Request request) {
+        return CompletableFuture.failedStage(
+            new StoreException(new Reason.NotBuiltIn("range usage")));
+      }
+
+      @Override
+      public CompletionStage<Footprint> usage(Caller caller, Footprint.Request request) {
+        return CompletableFuture.failedStage(
+            new StoreException(new Reason.NotBuiltIn("range usage")));
+      }
+
+      @Override
+      public int txnElementsMax() {
+        return TXN_ELEMENTS_MAX;
+      }
     };
   }
 
@@ -269,7 +288,7 @@ public final class ScriptedStore implements StoreService {
     public CompletionStage<List<Bytes>> readAgain() {
       return readsAgain
           ? CompletableFuture.supplyAsync(() -> latest, Runnable::run)
-          : WatchStream.super.readAgain();
+          : CompletableFuture.failedStage(new StoreException(new Reason.Stopped()));
     }
 
     @Override
@@ -455,37 +474,52 @@ public final class ScriptedStore implements StoreService {
     return new AuthService() {
       @Override
       public CompletionStage<AuthResult> execute(Caller caller, AuthRequest request) {
-        return users().execute(caller, request);
+        return users(caller, request);
       }
 
       @Override
       public CompletionStage<?> authorizeLargeRequest(Caller caller) {
         return login.apply(caller);
       }
+
+      @Override
+      public CompletionStage<AuthResult> authorizeSetting(
+          Caller caller, String setting, String value) {
+        return execute(caller, new AuthRequest.UserList());
+      }
     };
   }
 
-  private AuthService users() {
-    return (caller, request) ->
-        done(
-            caller,
-            request,
-            switch (request) {
-              case AuthRequest.Status _ -> new AuthResult.Status(HEADER, true, 4);
-              case AuthRequest.Authenticate _ -> new AuthResult.Token(HEADER, "abc.7");
-              case AuthRequest.UserGet _, AuthRequest.UserList _, AuthRequest.RoleList _ ->
-                  new AuthResult.Names(HEADER, List.of("a", "", "c"));
-              case AuthRequest.RoleGet _ ->
-                  new AuthResult.Permissions(
-                      HEADER,
-                      List.of(
-                          new AuthRequest.Permission(
-                              AuthRequest.Permission.Kind.READ,
-                              new io.cairn.spi.store.KeyRange(Bytes.utf8("k"), Bytes.EMPTY)),
-                          new AuthRequest.Permission(
-                              AuthRequest.Permission.Kind.READWRITE,
-                              new io.cairn.spi.store.KeyRange(Bytes.utf8("l"), Bytes.utf8("m")))));
-              default -> new AuthResult.Done(HEADER);
-            });
+  private CompletionStage<AuthResult> users(Caller caller, AuthRequest request) {
+    return done(
+        caller,
+        request,
+        switch (request) {
+          case AuthRequest.Status _ -> new AuthResult.Status(HEADER, true, 4);
+          case AuthRequest.Authenticate _ -> new AuthResult.Token(HEADER, "abc.7");
+          case AuthRequest.UserGet _, AuthRequest.UserList _, AuthRequest.RoleList _ ->
+              new AuthResult.Names(HEADER, List.of("a", "", "c"));
+          case AuthRequest.RoleGet _ ->
+              new AuthResult.Permissions(
+                  HEADER,
+                  List.of(
+                      new AuthRequest.Permission(
+                          AuthRequest.Permission.Kind.READ,
+                          new io.cairn.spi.store.KeyRange(Bytes.utf8("k"), Bytes.EMPTY)),
+                      new AuthRequest.Permission(
+                          AuthRequest.Permission.Kind.READWRITE,
+                          new io.cairn.spi.store.KeyRange(Bytes.utf8("l"), Bytes.utf8("m")))));
+          default -> new AuthResult.Done(HEADER);
+        });
+  }
+
+  @Override
+  public boolean isServing() {
+    return true;
+  }
+
+  @Override
+  public CompletionStage<Bytes> inspect(Caller caller, Bytes request) {
+    return CompletableFuture.failedStage(new StoreException(new Reason.NotBuiltIn("inspection")));
   }
 }

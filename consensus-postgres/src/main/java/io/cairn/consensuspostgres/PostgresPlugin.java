@@ -8,10 +8,10 @@ import io.cairn.consensuspostgres.jdbc.Database;
 import io.cairn.consensuspostgres.jdbc.DatabaseUrl;
 import io.cairn.consensuspostgres.jdbc.PostgresJournal;
 import io.cairn.consensuspostgres.journal.Journal;
-import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.consensus.ConsensusOptions;
 import io.cairn.spi.consensus.SeedableLogPlugin;
+import io.cairn.spi.consensus.SharedLogConsensus;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.ProcessExit;
 import io.cairn.spi.environment.Rng;
@@ -110,7 +110,7 @@ public final class PostgresPlugin implements SeedableLogPlugin {
   }
 
   @Override
-  public Consensus create(PluginContext context, ConsensusOptions options) {
+  public SharedLogConsensus create(PluginContext context, ConsensusOptions options) {
     return new JournalConsensus(
         options,
         JournalConsensus.SEGMENT_BYTES_MIN,

@@ -34,12 +34,12 @@ final class Callbacks {
           CompletableFuture.failedStage(
               new IOException("this member does not serve peer requests"));
   volatile Watcher watcher = new Unwatched();
-  volatile Gate gate = (member, incarnation, boot) -> null;
+  volatile Gate gate = (_, _, _, _) -> null;
   volatile Supplier<Bytes> evidence = () -> Bytes.EMPTY;
   volatile Supplier<Bytes> description = () -> Bytes.EMPTY;
   volatile @Nullable Bytes descriptionUntilStart;
   volatile JoinResponder joinResponder =
-      (_, _) ->
+      (_, _, _) ->
           CompletableFuture.failedStage(
               new IOException("this member does not serve requests to join"));
 
@@ -59,6 +59,6 @@ final class Callbacks {
     public void lost(long member) {}
 
     @Override
-    public void refused(long member, Refusal refusal) {}
+    public void refused(long member, Refusal refusal, String reason) {}
   }
 }

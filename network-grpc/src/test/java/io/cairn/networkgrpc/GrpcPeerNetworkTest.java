@@ -165,7 +165,7 @@ final class GrpcPeerNetworkTest {
     try (TestMember two = new TestMember(2, 1);
         TestMember before = newcomer(1);
         TestMember after = newcomer(2)) {
-      two.network.admit((member, incarnation, boot) ->
+      two.network.admit((member, incarnation, boot, _) ->
           boot < newest.accumulateAndGet(boot, Math::max) ? "an older run" : null);
       two.start();
       before.reach(two);

@@ -47,7 +47,7 @@ final class HandshakeTest {
     try (TestMember one = new TestMember(1, 1);
         TestMember two = new TestMember(2, 1).start()) {
       AtomicInteger asked = new AtomicInteger();
-      two.network.admit((member, incarnation, boot) -> {
+      two.network.admit((member, incarnation, boot, _) -> {
         two.events.add("asked " + asked.incrementAndGet());
         return "incarnation " + incarnation + " is not the one that was bound";
       });
@@ -68,7 +68,7 @@ final class HandshakeTest {
   void callerRejectedByGateGetsNoMessages() throws Exception {
     try (TestMember one = new TestMember(1, 1);
         TestMember two = new TestMember(2, 1).start()) {
-      one.network.admit((member, incarnation, boot) -> "boot " + boot + " was seen before");
+      one.network.admit((member, incarnation, boot, _) -> "boot " + boot + " was seen before");
       one.start();
       one.reach(two);
 
@@ -97,7 +97,7 @@ final class HandshakeTest {
             256);
     try (TestMember one = new TestMember(1, 1).start();
         TestMember two = new TestMember(new PeerIdentity(TestMember.CLUSTER, 2, 102, 1), options)) {
-      two.network.admit((member, incarnation, boot) -> "not the directory that was bound");
+      two.network.admit((member, incarnation, boot, _) -> "not the directory that was bound");
       two.startAt(address);
 
       two.reach(one);
@@ -135,7 +135,7 @@ final class HandshakeTest {
     try (TestMember one = new TestMember(1, 1);
         TestMember original = new TestMember(2, 1).start();
         TestMember copy = new TestMember(2, 2).start()) {
-      one.network.admit((_, _, boot) -> {
+      one.network.admit((_, _, boot, _) -> {
         one.events.add("gate saw start " + boot);
         return null;
       });

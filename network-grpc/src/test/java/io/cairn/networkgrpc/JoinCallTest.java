@@ -38,7 +38,7 @@ final class JoinCallTest {
   void callerWithoutTlsIsCertifiedForNothing() throws Exception {
     try (TestMember caller = new TestMember(9, 1);
         TestMember two = new TestMember(2, 1).start()) {
-      two.network.respondToJoins((isCertifiedFor, request) ->
+      two.network.respondToJoins((isCertifiedFor, _, request) ->
           CompletableFuture.completedStage(
               Bytes.utf8(request.toUtf8() + " " + isCertifiedFor.test(two.url()))));
 

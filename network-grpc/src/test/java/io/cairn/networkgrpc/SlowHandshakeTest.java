@@ -64,5 +64,15 @@ final class SlowHandshakeTest {
     public Optional<TlsIdentity> identify(SSLSession session) {
       return Optional.empty();
     }
+
+    @Override
+    public boolean hasPeerCas() {
+      return false;
+    }
+
+    @Override
+    public boolean admitsClientsAsPeers() {
+      return false;
+    }
   }
 }

@@ -96,7 +96,8 @@ final class StrangeCallBackTest {
         new TestMember(
             new PeerIdentity(TestMember.CLUSTER, 1, 101, 1),
             new PeerNetworkOptions(List.of(), null, 1 << 20, 1 << 22, 2000, 600_000, 256));
-    member.network.admit((_, directory, _) -> directory == DIRECTORY ? null : "another directory");
+    member.network.admit(
+        (_, directory, _, _) -> directory == DIRECTORY ? null : "another directory");
     return member.start();
   }
 

@@ -177,7 +177,7 @@ final class TestMember implements AutoCloseable {
     }
 
     @Override
-    public void refused(long member, Refusal refusal) {
+    public void refused(long member, Refusal refusal, String reason) {
       events.add("refused " + member + " " + refusal);
     }
   }

@@ -48,6 +48,16 @@ record WrongTls(TlsFixture right, Flaw flaw) implements TlsFixture {
           provider.refresh();
         }
       }
+
+      @Override
+      public boolean hasPeerCas() {
+        return false;
+      }
+
+      @Override
+      public boolean admitsClientsAsPeers() {
+        return false;
+      }
     };
   }
 

@@ -2,20 +2,24 @@
 package io.cairn.apigrpc.conformance;
 
 import io.cairn.spi.store.AuthService;
+import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.ClusterService;
 import io.cairn.spi.store.CompactRequest;
 import io.cairn.spi.store.DeleteRequest;
 import io.cairn.spi.store.DeleteResult;
+import io.cairn.spi.store.Footprint;
 import io.cairn.spi.store.HeaderResult;
 import io.cairn.spi.store.KvService;
 import io.cairn.spi.store.LeaseService;
 import io.cairn.spi.store.MaintenanceService;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.PutResult;
+import io.cairn.spi.store.RangeAnswer;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.RangeResult;
 import io.cairn.spi.store.RangeStream;
+import io.cairn.spi.store.RangeUsage;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.StoreService;
@@ -124,5 +128,36 @@ record WrongStore(Flaw flaw, StoreService right) implements StoreService {
     public CompletionStage<HeaderResult> compact(Caller caller, CompactRequest request) {
       return right.compact(caller, request);
     }
+
+    @Override
+    public CompletionStage<? extends RangeAnswer> rangeOfAnyLength(
+        Caller caller, RangeRequest request) {
+      return range(caller, request);
+    }
+
+    @Override
+    public CompletionStage<RangeUsage> usage(Caller caller, RangeUsage.Request request) {
+      return right.usage(caller, request);
+    }
+
+    @Override
+    public CompletionStage<Footprint> usage(Caller caller, Footprint.Request request) {
+      return right.usage(caller, request);
+    }
+
+    @Override
+    public int txnElementsMax() {
+      return right.txnElementsMax();
+    }
+  }
+
+  @Override
+  public boolean isServing() {
+    return right.isServing();
+  }
+
+  @Override
+  public CompletionStage<Bytes> inspect(Caller caller, Bytes request) {
+    return right.inspect(caller, request);
   }
 }

@@ -64,25 +64,14 @@ public record PemFiles(@Nullable Path cas, @Nullable Path certificate, @Nullable
 
   private ServerTrust trust(String host, Consumer<String> warnings)
       throws GeneralSecurityException, IOException {
-    if (cas == null) {
-      X509ExtendedTrustManager jdk = ofJdk(null);
-      var ofJvm = TrustedCas.of(List.of(jdk.getAcceptedIssuers()), "a file of CA certificates");
-      return new ServerTrust(host, List.of(ofJvm, SYSTEM_CAS), jdk, warnings);
+    if (cas != null) {
+      List<X509Certificate> given = PemFile.read(cas).intactCertificates(warnings);
+      return new ServerTrust(host, List.of(TrustedCas.of(given, "'" + cas + "'")));
     }
-    List<X509Certificate> given = PemFile.read(cas).intactCertificates(warnings);
-    KeyStore store = KeyStore.getInstance("JKS");
-    store.load(null, null);
-    for (X509Certificate ca : given) {
-      store.setCertificateEntry("ca" + store.size(), ca);
-    }
-    return new ServerTrust(
-        host, List.of(TrustedCas.of(given, "'" + cas + "'")), ofJdk(store), warnings);
-  }
-
-  private static X509ExtendedTrustManager ofJdk(@Nullable KeyStore store)
-      throws GeneralSecurityException {
     var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    factory.init(store);
-    return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+    factory.init((KeyStore) null);
+    var jvm = (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+    var ofJvm = TrustedCas.of(List.of(jvm.getAcceptedIssuers()), "a file of CA certificates");
+    return new ServerTrust(host, List.of(ofJvm, SYSTEM_CAS));
   }
 }

@@ -92,4 +92,14 @@ record RemoteAuth(Connection connection) implements AuthService {
         granted.constant(1, Permission.Kind.values()),
         new KeyRange(granted.bytes(2), granted.bytes(3)));
   }
+
+  @Override
+  public CompletionStage<?> authorizeLargeRequest(Caller caller) {
+    return CompletableFuture.completedFuture(true);
+  }
+
+  @Override
+  public CompletionStage<AuthResult> authorizeSetting(Caller caller, String setting, String value) {
+    return execute(caller, new AuthRequest.UserList());
+  }
 }

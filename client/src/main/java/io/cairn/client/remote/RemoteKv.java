@@ -7,15 +7,18 @@ import io.cairn.spi.store.CompactRequest;
 import io.cairn.spi.store.Compare;
 import io.cairn.spi.store.DeleteRequest;
 import io.cairn.spi.store.DeleteResult;
+import io.cairn.spi.store.Footprint;
 import io.cairn.spi.store.HeaderResult;
 import io.cairn.spi.store.KvService;
 import io.cairn.spi.store.Operation;
 import io.cairn.spi.store.OperationResult;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.PutResult;
+import io.cairn.spi.store.RangeAnswer;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.RangeResult;
 import io.cairn.spi.store.RangeStream;
+import io.cairn.spi.store.RangeUsage;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.TxnRequest;
@@ -172,5 +175,26 @@ record RemoteKv(Connection connection) implements KvService {
       case 4 -> txnResult(response);
       default -> throw cursor.malformed("an operation has a result of an unknown kind");
     };
+  }
+
+  @Override
+  public CompletionStage<? extends RangeAnswer> rangeOfAnyLength(
+      Caller caller, RangeRequest request) {
+    return range(caller, request);
+  }
+
+  @Override
+  public CompletionStage<RangeUsage> usage(Caller caller, RangeUsage.Request request) {
+    return CompletableFuture.failedStage(new StoreException(new Reason.NotBuiltIn("range usage")));
+  }
+
+  @Override
+  public CompletionStage<Footprint> usage(Caller caller, Footprint.Request request) {
+    return CompletableFuture.failedStage(new StoreException(new Reason.NotBuiltIn("range usage")));
+  }
+
+  @Override
+  public int txnElementsMax() {
+    return TXN_ELEMENTS_MAX;
   }
 }

@@ -182,4 +182,9 @@ public final class RemoteStore implements StoreService, AutoCloseable {
   public void close() {
     connection.close(renewer::close);
   }
+
+  @Override
+  public boolean isServing() {
+    return true;
+  }
 }

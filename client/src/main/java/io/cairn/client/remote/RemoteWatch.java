@@ -5,11 +5,14 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.ResponseHeader;
+import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.WatchMessage;
 import io.cairn.spi.store.WatchRequest;
 import io.cairn.spi.store.WatchStream;
 import io.grpc.MethodDescriptor;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -128,5 +131,10 @@ final class RemoteWatch implements WatchStream {
       case WatchMessage.Canceled cancelled -> cancelled.reason();
       default -> null;
     };
+  }
+
+  @Override
+  public CompletionStage<List<Bytes>> readAgain() {
+    return CompletableFuture.failedStage(new StoreException(new Reason.Stopped()));
   }
 }

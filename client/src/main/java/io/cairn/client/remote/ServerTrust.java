@@ -13,54 +13,32 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/**
- * Accepts a server whose certificate etcdctl accepts. A certificate that only the JDK accepts is
- * accepted with a warning, because released programs rely on it.
- */
+/** Accepts a server whose certificate etcdctl accepts. */
 @ThreadSafe
 final class ServerTrust extends X509ExtendedTrustManager {
-  private interface JdkCheck {
-    void run() throws CertificateException;
-  }
 
   private final String host;
   private final List<TrustedCas> sources;
-  private final X509ExtendedTrustManager jdk;
-  private final Consumer<String> warnings;
 
   /** The host is not taken from the engine, because gRPC garbles a name with an underscore. */
-  ServerTrust(
-      String host,
-      List<TrustedCas> sources,
-      X509ExtendedTrustManager jdk,
-      Consumer<String> warnings) {
+  ServerTrust(String host, List<TrustedCas> sources) {
     this.host = host;
     this.sources = sources;
-    this.jdk = jdk;
-    this.warnings = warnings;
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
-    checkByBoth(
-        chain, type, engine.getSSLParameters(), () -> jdk.checkServerTrusted(chain, type, engine));
+    checkServerTrusted(chain, type);
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
       throws CertificateException {
-    checkByBoth(
-        chain,
-        type,
-        ((SSLSocket) socket).getSSLParameters(),
-        () -> jdk.checkServerTrusted(chain, type, socket));
+    checkServerTrusted(chain, type);
   }
 
   @Override
@@ -94,7 +72,7 @@ final class ServerTrust extends X509ExtendedTrustManager {
 
   @Override
   public X509Certificate[] getAcceptedIssuers() {
-    return jdk.getAcceptedIssuers();
+    return new X509Certificate[0];
   }
 
   private ParsedCertificate verify(List<X509Certificate> chain) throws CertificateException {
@@ -108,32 +86,5 @@ final class ServerTrust extends X509ExtendedTrustManager {
       }
     }
     throw refusals.getFirst();
-  }
-
-  private void checkByBoth(
-      X509Certificate[] chain, String type, SSLParameters parameters, JdkCheck fallback)
-      throws CertificateException {
-    try {
-      checkServerTrusted(chain, type);
-    } catch (CertificateException refusal) {
-      if (!isAcceptedByJdk(fallback, parameters)) {
-        throw refusal;
-      }
-      warnings.accept(
-          "the certificate of "
-              + host
-              + " is accepted, but etcdctl would refuse it: "
-              + refusal.getMessage());
-    }
-  }
-
-  private static boolean isAcceptedByJdk(JdkCheck check, SSLParameters parameters) {
-    try {
-      check.run();
-      // Without this setting, the JDK has not looked at the name.
-      return "HTTPS".equals(parameters.getEndpointIdentificationAlgorithm());
-    } catch (CertificateException e) {
-      return false; // The other refusal is reported, because it has the remedy.
-    }
   }
 }

@@ -2,14 +2,19 @@
 package io.cairn.client.remote;
 
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.EventFormat;
 import io.cairn.spi.store.KeyValueFormat;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.ResponseHeader;
+import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.WatchMessage;
 import io.cairn.spi.store.WatchRequest;
 import io.cairn.spi.store.WatchStream;
+import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -181,5 +186,10 @@ final class Subscription implements WatchStream {
     if (stream != null) {
       stream.remove(this);
     }
+  }
+
+  @Override
+  public CompletionStage<List<Bytes>> readAgain() {
+    return CompletableFuture.failedStage(new StoreException(new Reason.Stopped()));
   }
 }

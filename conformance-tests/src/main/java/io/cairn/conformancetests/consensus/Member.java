@@ -120,8 +120,9 @@ final class Member {
         Cluster.REQUEST_MILLIS,
         cluster.waitingBytesMax(),
         Cluster.WAITING_MAX,
+        0,
         false,
-        0);
+        true);
   }
 
   private Error fail(String what, Throwable cause) {

@@ -331,4 +331,28 @@ final class RecordingMachine implements StateMachine {
     @Override
     public void close() {}
   }
+
+  @Override
+  public void committed(long index, Bytes payload) {}
+
+  @Override
+  public void makeDurable() {}
+
+  @Override
+  public void beginMakingDurable() {
+    makeDurable();
+  }
+
+  @Override
+  public long revision() {
+    return 0;
+  }
+
+  @Override
+  public boolean appliesBeforeLogged() {
+    return false;
+  }
+
+  @Override
+  public void logged(long index) {}
 }

@@ -10,6 +10,7 @@ import io.cairn.spi.store.ClusterService;
 import io.cairn.spi.store.CompactRequest;
 import io.cairn.spi.store.DeleteRequest;
 import io.cairn.spi.store.DeleteResult;
+import io.cairn.spi.store.Footprint;
 import io.cairn.spi.store.HeaderResult;
 import io.cairn.spi.store.KeyValue;
 import io.cairn.spi.store.KeyValueFormat;
@@ -18,9 +19,11 @@ import io.cairn.spi.store.LeaseService;
 import io.cairn.spi.store.MaintenanceService;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.PutResult;
+import io.cairn.spi.store.RangeAnswer;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.RangeResult;
 import io.cairn.spi.store.RangeStream;
+import io.cairn.spi.store.RangeUsage;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.ResponseHeader;
 import io.cairn.spi.store.StoreException;
@@ -143,6 +146,29 @@ final class StubStore implements StoreService {
       public CompletionStage<HeaderResult> compact(Caller caller, CompactRequest request) {
         return notExpected(request);
       }
+
+      @Override
+      public CompletionStage<? extends RangeAnswer> rangeOfAnyLength(
+          Caller caller, RangeRequest request) {
+        return range(caller, request);
+      }
+
+      @Override
+      public CompletionStage<RangeUsage> usage(Caller caller, RangeUsage.Request request) {
+        return CompletableFuture.failedStage(
+            new StoreException(new Reason.NotBuiltIn("range usage")));
+      }
+
+      @Override
+      public CompletionStage<Footprint> usage(Caller caller, Footprint.Request request) {
+        return CompletableFuture.failedStage(
+            new StoreException(new Reason.NotBuiltIn("range usage")));
+      }
+
+      @Override
+      public int txnElementsMax() {
+        return TXN_ELEMENTS_MAX;
+      }
     };
   }
 
@@ -176,13 +202,27 @@ final class StubStore implements StoreService {
 
   @Override
   public AuthService auth() {
-    return (caller, request) -> {
-      if (!(request instanceof AuthRequest.Authenticate(String name, String password))) {
-        return unasked(AuthService.class).execute(caller, request);
+    return new AuthService() {
+      @Override
+      public CompletionStage<AuthResult> execute(Caller caller, AuthRequest request) {
+        if (!(request instanceof AuthRequest.Authenticate(String name, String password))) {
+          return unasked(AuthService.class).execute(caller, request);
+        }
+        return password.equals(PASSWORD)
+            ? done(new AuthResult.Token(HEADER, "token-of-" + name))
+            : CompletableFuture.failedFuture(new StoreException(new Reason.AuthenticationFailed()));
       }
-      return password.equals(PASSWORD)
-          ? done(new AuthResult.Token(HEADER, "token-of-" + name))
-          : CompletableFuture.failedFuture(new StoreException(new Reason.AuthenticationFailed()));
+
+      @Override
+      public CompletionStage<?> authorizeLargeRequest(Caller caller) {
+        return CompletableFuture.completedFuture(true);
+      }
+
+      @Override
+      public CompletionStage<AuthResult> authorizeSetting(
+          Caller caller, String setting, String value) {
+        return execute(caller, new AuthRequest.UserList());
+      }
     };
   }
 
@@ -243,10 +283,25 @@ final class StubStore implements StoreService {
     public void close() {
       closed.complete(true);
     }
+
+    @Override
+    public CompletionStage<List<Bytes>> readAgain() {
+      return CompletableFuture.failedStage(new StoreException(new Reason.Stopped()));
+    }
   }
 
   /** Encodes a key-value pair in the store's format. */
   static Bytes encoded(String key, String value) {
     return KeyValueFormat.encode(new KeyValue(Bytes.utf8(key), 2, 3, 1, Bytes.utf8(value), 0));
+  }
+
+  @Override
+  public boolean isServing() {
+    return true;
+  }
+
+  @Override
+  public CompletionStage<Bytes> inspect(Caller caller, Bytes request) {
+    return CompletableFuture.failedStage(new StoreException(new Reason.NotBuiltIn("inspection")));
   }
 }

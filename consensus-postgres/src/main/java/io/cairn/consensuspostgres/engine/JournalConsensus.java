@@ -5,13 +5,13 @@ import io.cairn.consensuspostgres.journal.Head;
 import io.cairn.consensuspostgres.journal.Journal;
 import io.cairn.spi.consensus.Configuration;
 import io.cairn.spi.consensus.ConfigurationChange;
-import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.consensus.ConsensusOptions;
 import io.cairn.spi.consensus.ConsensusStatus;
 import io.cairn.spi.consensus.DropReason;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.consensus.Proposal;
+import io.cairn.spi.consensus.SharedLogConsensus;
 import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.EventLog;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * A consensus engine whose log is a journal that all members share. It implements rules C1 to C16.
  */
 @ThreadSafe
-public final class JournalConsensus implements Consensus, MetricSource, HealthCheck {
+public final class JournalConsensus implements SharedLogConsensus, MetricSource, HealthCheck {
   /** The minimum size that a log segment must reach before the server stores a snapshot. */
   public static final long SEGMENT_BYTES_MIN = 16 << 20;
 
@@ -221,11 +221,6 @@ public final class JournalConsensus implements Consensus, MetricSource, HealthCh
   public long acknowledgedIndex(long member) {
     ExchangeLoop running = loop;
     return running == null ? 0 : running.attendance.held(member);
-  }
-
-  @Override
-  public boolean needsMajority() {
-    return false;
   }
 
   @Override

@@ -54,15 +54,9 @@ final class PeerGate implements PeerNetwork.Gate {
   }
 
   @Override
-  public @Nullable String refuses(long member, long incarnation, long boot) {
-    return refuses(member, incarnation, boot, Bytes.EMPTY);
-  }
-
-  @Override
   public @Nullable String refuses(long member, long incarnation, long boot, Bytes evidence) {
     Long run = runs.get(member);
-    // Older releases present no evidence.
-    if (run != null && (evidence.length() == 0 || evidence.equals(evidenceOf(run)))) {
+    if (run != null && evidence.equals(evidenceOf(run))) {
       return null;
     }
     return ("member %x has not been seen in its peer's database. That is normal for a moment after"

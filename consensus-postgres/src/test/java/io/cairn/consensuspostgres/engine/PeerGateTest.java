@@ -33,12 +33,9 @@ final class PeerGateTest {
   }
 
   @Test
-  void memberOfAnOlderReleaseIsAdmittedWhileItHasARow() {
+  void processWithoutEvidenceIsRefusedAlthoughItsMemberHasARow() {
     gate.observe(List.of());
     gate.observe(List.of(row(1)));
-    assertThat(admits(Bytes.EMPTY)).isTrue();
-
-    gate.observe(List.of());
 
     assertThat(admits(Bytes.EMPTY)).isFalse();
   }

@@ -236,7 +236,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
     return reason.contains(OTHER_DIRECTORY) && boundTo(self) == incarnation;
   }
 
-  @Override
+  /** Checks a process by its incarnation and restart count alone. */
   public @Nullable String refuses(long member, long incarnation, long boot) {
     return refusalOf(member, incarnation, boot, DirectoryEvidence.NONE);
   }

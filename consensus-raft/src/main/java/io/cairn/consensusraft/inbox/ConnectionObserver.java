@@ -38,14 +38,9 @@ public final class ConnectionObserver implements PeerNetwork.Watcher {
   }
 
   @Override
-  public void refused(long member, PeerNetwork.Refusal refusal) {
-    inbox.report(new RaftRequests.Judged(member, refusal));
-  }
-
-  @Override
   public void refused(long member, PeerNetwork.Refusal refusal, String reason) {
     if (peerMessageReceiver.believes(member, reason)) {
-      refused(member, refusal);
+      inbox.report(new RaftRequests.Judged(member, refusal));
     }
   }
 }

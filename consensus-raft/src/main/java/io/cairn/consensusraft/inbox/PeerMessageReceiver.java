@@ -60,12 +60,6 @@ public final class PeerMessageReceiver implements PeerNetwork.Receiver, PeerNetw
    * accepted.
    */
   @Override
-  public @Nullable String refuses(long member, long incarnation, long boot) {
-    PeerIncarnations known = records;
-    return known == null ? null : known.refuses(member, incarnation, boot);
-  }
-
-  @Override
   public @Nullable String refuses(long member, long incarnation, long boot, Bytes evidence) {
     PeerIncarnations known = records;
     return known == null ? null : known.refuses(member, incarnation, boot, evidence);

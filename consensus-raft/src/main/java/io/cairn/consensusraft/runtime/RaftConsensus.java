@@ -39,6 +39,7 @@ import io.cairn.spi.consensus.DropReason;
 import io.cairn.spi.consensus.ForcibleConsensus;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.consensus.Proposal;
+import io.cairn.spi.consensus.QuorumConsensus;
 import io.cairn.spi.consensus.SnapshotSink;
 import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.environment.Disk;
@@ -71,7 +72,7 @@ import org.jspecify.annotations.Nullable;
 /** The Raft implementation of {@link Consensus}. */
 @ThreadSafe
 @Singleton
-public final class RaftConsensus implements ForcibleConsensus, MetricSource {
+public final class RaftConsensus implements QuorumConsensus, ForcibleConsensus, MetricSource {
   /** The log's directory within the data directory. */
   public static final String DIRECTORY = "member/wal";
 

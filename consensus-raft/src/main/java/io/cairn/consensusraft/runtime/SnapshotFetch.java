@@ -42,8 +42,6 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("raft")
 final class SnapshotFetch implements SnapshotOutcomes {
-  /** A connected leader that ignores this many requests is assumed to run an older build. */
-  private static final int IGNORED_REQUESTS_MAX = 15;
 
   /** The components that are needed to fetch a snapshot. */
   record Parts(
@@ -69,9 +67,6 @@ final class SnapshotFetch implements SnapshotOutcomes {
    * periodic snapshot request are considered.
    */
   private Message.@Nullable Header leader;
-
-  private long asked;
-  private int ignoredRequests;
 
   SnapshotFetch(
       ConsensusOptions options,
@@ -120,7 +115,7 @@ final class SnapshotFetch implements SnapshotOutcomes {
     if (--ticksUntilRequest <= 0 && heard != null && !fetched.isDone()) {
       ticksUntilRequest = options.electionMillis() / options.heartbeatMillis();
       leader = null;
-      request(heard.from());
+      snapshots.request(heard.from());
     }
     var _ =
         surroundings
@@ -171,25 +166,6 @@ final class SnapshotFetch implements SnapshotOutcomes {
             IncarnationGuard.refused(options.memberId()), new IncarnationGuard.Refused(why)));
   }
 
-  private void request(long member) {
-    if (member != asked
-        || surroundings.network().connectedNanos(member) == PeerNetwork.DISCONNECTED) {
-      asked = member;
-      ignoredRequests = 0;
-    }
-    if (++ignoredRequests > IGNORED_REQUESTS_MAX) {
-      fetched.completeExceptionally(
-          new ConsensusException(
-              ConsensusException.Kind.TIMED_OUT,
-              ("the leader %x does not respond to requests for a snapshot, and probably runs an"
-                      + " older build; upgrade it, or remove this member and add it again with"
-                      + " an empty data directory")
-                  .formatted(member)));
-      return;
-    }
-    snapshots.request(member);
-  }
-
   private void install(ReceivedSnapshot snapshot) {
     try {
       if (stopped || fetched.isDone() || !parts.log().adopt(snapshot.point(), snapshot.term())) {
@@ -214,12 +190,6 @@ final class SnapshotFetch implements SnapshotOutcomes {
       surroundings.events().warn("cannot close the log", field("error", String.valueOf(e)));
     }
     snapshots.close(() -> stop.future().complete(null));
-  }
-
-  @Override
-  @OnLane("snapshot")
-  public void noted(long member) {
-    parts.lane().execute(() -> ignoredRequests = member == asked ? 0 : ignoredRequests);
   }
 
   @Override

@@ -26,9 +26,6 @@ public interface SnapshotOutcomes {
   /** Called when {@code member} has asked for a snapshot. */
   default void wanted(long member) {}
 
-  /** Called when {@code member} has responded to {@link SnapshotTransfers#request}. */
-  default void noted(long member) {}
-
   /** Returns the snapshot metadata for the state at {@code point}. */
   SnapshotPoint describe(AppliedPoint point);
 }

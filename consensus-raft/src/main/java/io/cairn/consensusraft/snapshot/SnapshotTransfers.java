@@ -189,7 +189,7 @@ public final class SnapshotTransfers {
         snapshotMessenger.send(from, new SnapshotMessage.Noted(wanted.transfer()));
         outcomes.wanted(from);
       }
-      case SnapshotMessage.Noted _ -> outcomes.noted(from);
+      case SnapshotMessage.Noted _ -> {} // Only a member of R8 waits for it.
       case SnapshotMessage.Begin begin -> {
         receiver.onBegin(frame, begin);
         keepChecking();

@@ -60,8 +60,9 @@ final class WrongConsensus implements Consensus {
         options.requestTimeoutMillis(),
         flaw == Flaw.C6_TAKES_ANY_SIZE ? Long.MAX_VALUE : options.waitingBytesMax(),
         flaw == Flaw.C6_TAKES_ANY_NUMBER ? Integer.MAX_VALUE : options.waitingProposalsMax(),
-        options.leaderLeaseReads(),
-        options.snapshotBytesPerSecondMax());
+        options.snapshotBytesPerSecondMax(),
+        false,
+        true);
   }
 
   /** A proposal that is notified of a wrong outcome. */

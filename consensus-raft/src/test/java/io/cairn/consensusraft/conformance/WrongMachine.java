@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensusraft.conformance;
 
+import io.cairn.consensusraft.fakes.PlainMachine;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.CommittedEntry;
 import io.cairn.spi.consensus.ConfigurationChange;
@@ -14,7 +15,7 @@ import io.cairn.spi.store.Bytes;
 import java.util.List;
 
 /** Injects one fault between a correct engine and its state machine. */
-final class WrongMachine implements StateMachine {
+final class WrongMachine implements PlainMachine {
   private static final int EVERY = 7;
 
   private final Flaw flaw;

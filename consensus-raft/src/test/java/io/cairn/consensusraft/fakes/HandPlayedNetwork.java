@@ -110,4 +110,16 @@ public final class HandPlayedNetwork implements PeerNetwork {
   public CompletionStage<Bytes> ask(String url, long timeoutNanos) {
     return CompletableFuture.failedStage(new IOException("this network answers no questions"));
   }
+
+  @Override
+  public void present(Supplier<Bytes> evidence) {}
+
+  @Override
+  public void respondToJoins(JoinResponder responder) {}
+
+  @Override
+  public CompletionStage<Bytes> askToJoin(String url, Bytes request, long timeoutNanos) {
+    return CompletableFuture.failedStage(
+        new UnsupportedOperationException("this peer network does not carry requests to join"));
+  }
 }

@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Test;
 final class FetchLogTest {
   private static final WalOptions FILES = new WalOptions("wal", 16384, 2);
   private static final ConsensusOptions OPTIONS =
-      new ConsensusOptions(7, 1, 1, 1, List.of(), 100, 1000, false, 7000, 1 << 20, 100, false, 0);
+      new ConsensusOptions(
+          7, 1, 1, 1, List.of(), 100, 1000, false, 7000, 1 << 20, 100, 0, false, true);
 
   private final VirtualDisk disk = new VirtualDisk();
 

@@ -34,8 +34,9 @@ final class LogOpeningTest {
             7000,
             1 << 20,
             100,
+            0,
             false,
-            0);
+            true);
     return LogOpening.open(
         options,
         new WalOptions("wal", 16384, 2),

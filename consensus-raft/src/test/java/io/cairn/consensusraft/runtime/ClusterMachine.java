@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensusraft.runtime;
 
+import io.cairn.consensusraft.fakes.PlainMachine;
 import io.cairn.consensusraft.runtime.TestMachine.Command;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.CommittedEntry;
@@ -9,7 +10,6 @@ import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.consensus.SnapshotSink;
 import io.cairn.spi.consensus.SnapshotSource;
-import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.store.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * A state machine whose state is the list of everything it has applied. {@link Storage} keeps the
  * part that survives a crash. That part is never ahead of the entries delivered to the machine.
  */
-final class ClusterMachine implements StateMachine {
+final class ClusterMachine implements PlainMachine {
   /** The prefix of a snapshot's last part, which holds the log position of the snapshot. */
   private static final String END = "end ";
 

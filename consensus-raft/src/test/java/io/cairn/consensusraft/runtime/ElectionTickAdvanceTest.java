@@ -101,7 +101,7 @@ final class ElectionTickAdvanceTest {
 
   private static ConsensusOptions hastening() {
     return new ConsensusOptions(
-        7, 1, 1, 1, List.of(), 100, 1000, true, 7000, 1000, 100, false, 0, false, true);
+        7, 1, 1, 1, List.of(), 100, 1000, true, 7000, 1000, 100, 0, false, true);
   }
 
   /** Passes a tick to the member; returns how many ticks it skipped. */

@@ -118,7 +118,7 @@ final class IdentityTest {
     settle();
     Member follower = cluster.follower();
 
-    cluster.network.endpoint(99, 1, 1).admit((member, incarnation, boot) -> "not the one I know");
+    cluster.network.endpoint(99, 1, 1).admit((_, _, _, _) -> "not the one I know");
     cluster.network.connectAll();
     cluster.world.passMillis(3000);
 

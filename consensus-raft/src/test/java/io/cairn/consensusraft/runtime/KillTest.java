@@ -117,8 +117,9 @@ final class KillTest {
             7000,
             1 << 20,
             1000,
+            0,
             false,
-            0);
+            true);
     Rng rng =
         new Rng() {
           @Override

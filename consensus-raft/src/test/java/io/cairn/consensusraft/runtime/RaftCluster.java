@@ -206,7 +206,6 @@ final class RaftCluster {
               REQUEST_MILLIS,
               1 << 20,
               1000,
-              false,
               stateBytesPerSecondMax,
               false,
               advancesElectionTicks);

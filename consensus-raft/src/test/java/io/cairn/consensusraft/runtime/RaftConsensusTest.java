@@ -46,8 +46,9 @@ final class RaftConsensusTest {
         7000,
         1000,
         100,
+        0,
         false,
-        0);
+        true);
   }
 
   private RaftConsensus member() {

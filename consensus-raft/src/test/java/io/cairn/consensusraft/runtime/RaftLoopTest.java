@@ -47,8 +47,9 @@ final class RaftLoopTest {
             7000,
             1 << 20,
             100,
+            0,
             false,
-            0);
+            true);
     return OneMember.of(options, disk, lanes, network);
   }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensusraft.runtime;
 
+import io.cairn.consensusraft.fakes.PlainMachine;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.CommittedEntry;
 import io.cairn.spi.consensus.Configuration;
@@ -10,7 +11,6 @@ import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.consensus.Proposal;
 import io.cairn.spi.consensus.SnapshotSink;
 import io.cairn.spi.consensus.SnapshotSource;
-import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.store.Bytes;
 import io.cairn.virtualtime.VirtualDisk;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Records the entries that it applies, and checks that they are durable and in order. */
-public final class TestMachine implements StateMachine {
+public final class TestMachine implements PlainMachine {
   /** A command as text, with its outcome. */
   public static final class Command implements Proposal {
     boolean isRecalled;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.consensusraft.core.SnapshotPoint;
 import io.cairn.consensusraft.fakes.HandPlayedNetwork;
+import io.cairn.consensusraft.fakes.PlainMachine;
 import io.cairn.consensusraft.fakes.SilentLog;
 import io.cairn.consensusraft.wire.SnapshotMessage;
 import io.cairn.spi.consensus.AppliedPoint;
@@ -14,7 +15,6 @@ import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.consensus.SnapshotSink;
 import io.cairn.spi.consensus.SnapshotSource;
-import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.environment.LazyLane;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.store.Bytes;
@@ -97,7 +97,7 @@ final class SnapshotSenderTest {
   }
 
   /** A stub state machine that can only send a snapshot of a few parts. */
-  private static final class State implements StateMachine, SnapshotSource {
+  private static final class State implements PlainMachine, SnapshotSource {
     private int partsLeft;
     private boolean isClosed;
 

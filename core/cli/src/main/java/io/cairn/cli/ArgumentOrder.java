@@ -3,7 +3,6 @@ package io.cairn.cli;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -13,9 +12,6 @@ import picocli.CommandLine.Model.OptionSpec;
  * before the command name, but picocli accepts them only after the name.
  */
 final class ArgumentOrder {
-  /** Abbreviations that a release accepted, and that a later command has made ambiguous. */
-  private static final Map<String, String> RELEASED =
-      Map.of("cairnutl d", "defrag", "snapshot s", "status");
 
   private ArgumentOrder() {}
 
@@ -28,7 +24,7 @@ final class ArgumentOrder {
     CommandSpec group = root;
     int names = 0;
     for (int i = 0; i < ordered.size() && !ordered.get(i).equals("--"); i++) {
-      String argument = RELEASED.getOrDefault(group.name() + " " + ordered.get(i), ordered.get(i));
+      String argument = ordered.get(i);
       if (argument.startsWith("-")) {
         i += takesValue(group, argument) ? 1 : 0;
         continue;

@@ -65,8 +65,12 @@ import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.plugin.HealthCheck;
 import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.ClusterService;
 import io.cairn.spi.store.MaintenanceService;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.tracing.RequestTracer;
 import java.util.List;
@@ -203,8 +207,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
                 options.requestTimeoutMillis()),
             environment.time(),
             requests,
-            replica.traces,
-            feature -> replica.members.membership().uses(feature));
+            replica.traces);
     ReadBarrier barrier = new ReadBarrier(consensus, statePublisher, memberStatus);
     PeerHealth health = new NetworkHealth(parts.network(), consensus);
     PeerCalls calls = new PeerCalls(parts.network());
@@ -362,8 +365,8 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   }
 
   /**
-   * A variant of {@link #start} for a consensus engine that {@linkplain Consensus#needsMajority
-   * needs no majority}. The member first adds itself to the cluster with these peer URLs.
+   * A variant of {@link #start} for a {@link io.cairn.spi.consensus.SharedLogConsensus}. The member
+   * first adds itself to the cluster with these peer URLs.
    */
   public CompletionStage<Void> startAndRegister(List<String> peerUrls) {
     lifecycle.start();
@@ -545,5 +548,10 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   /** The flusher, which tracks how much of the published state is in the engine. */
   public EngineFlusher flusher() {
     return replica.flush;
+  }
+
+  @Override
+  public CompletionStage<Bytes> inspect(Caller caller, Bytes request) {
+    return CompletableFuture.failedStage(new StoreException(new Reason.NotBuiltIn("inspection")));
   }
 }

@@ -16,6 +16,7 @@ import io.cairn.kernel.watch.WatchFacade;
 import io.cairn.kernel.watch.WatchStats;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusStatus;
+import io.cairn.spi.consensus.SharedLogConsensus;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
@@ -85,7 +86,7 @@ record KernelMetrics(
         sink,
         "cairn_consensus_needs_majority",
         "1 if writes need a majority of the voting members, otherwise 0.",
-        consensus.needsMajority());
+        !(consensus instanceof SharedLogConsensus));
     gauge(
         sink,
         "etcd_server_has_leader",

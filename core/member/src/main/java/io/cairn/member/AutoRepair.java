@@ -11,6 +11,7 @@ import io.cairn.kernel.directory.Repairs;
 import io.cairn.kernel.maintenance.DamagedStorage;
 import io.cairn.kernel.repair.EngineRebuild;
 import io.cairn.spi.consensus.Consensus;
+import io.cairn.spi.consensus.SharedLogConsensus;
 import io.cairn.spi.consensus.StoppedMember;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.EventLog;
@@ -104,7 +105,9 @@ final class AutoRepair {
     if (settings.upkeep().autoRepair() && EngineRebuild.isPossibleWith(consensus)) {
       // Until a forced start has finished, this engine is the only copy.
       source =
-          () -> !force.isPending() && (!consensus.needsMajority() || stopped.hasMetOthers(disk));
+          () ->
+              !force.isPending()
+                  && (consensus instanceof SharedLogConsensus || stopped.hasMetOthers(disk));
     }
     Optional<Finding> cause = rebuild.findCause(engines);
     if (force.isPending() && cause.isPresent()) {
@@ -113,7 +116,9 @@ final class AutoRepair {
     }
     StartAction.Engine action =
         StartAction.Engine.decide(
-            cause.isPresent(), source != null && !force.isPending(), consensus.needsMajority());
+            cause.isPresent(),
+            source != null && !force.isPending(),
+            !(consensus instanceof SharedLogConsensus));
     switch (action) {
       case USE -> {}
       case USE_DAMAGED -> rebuild.skip(cause.orElseThrow());
@@ -124,10 +129,11 @@ final class AutoRepair {
     }
     // The member may have stopped before its report of the divergence was stored.
     if (repairs
-        .findPending()
-        .filter(each -> each.finding().kind() == Finding.Kind.DIVERGENCE)
-        .isPresent()) {
-      reported = consensus.distrustSnapshot().toCompletableFuture();
+            .findPending()
+            .filter(each -> each.finding().kind() == Finding.Kind.DIVERGENCE)
+            .isPresent()
+        && consensus instanceof SharedLogConsensus shared) {
+      reported = shared.distrustSnapshot().toCompletableFuture();
     }
     if (!repairs.history().isEmpty()) {
       host.addCheck(CHECK, this::recentRepairs);

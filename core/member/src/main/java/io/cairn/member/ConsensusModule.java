@@ -38,7 +38,6 @@ interface ConsensusModule {
             log.requestTimeoutMillis(),
             log.waitingBytesMax(),
             log.waitingProposalsMax(),
-            false,
             log.snapshotBytesPerSecondMax(),
             force.isPending(),
             log.initialElectionTickAdvance());

@@ -18,6 +18,7 @@ import io.cairn.kernel.request.StoreFutures;
 import io.cairn.member.StartResult.Restart;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusException;
+import io.cairn.spi.consensus.QuorumConsensus;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.network.MemberNetwork;
 import jakarta.inject.Inject;
@@ -150,7 +151,9 @@ public final class MemberRun implements AutoCloseable {
 
   private void openEngine(Steps steps) throws IOException {
     if (replication.rejoins()) {
-      parts.consensus.get().whenLogIsLost(this::takeOverLoss);
+      if (parts.consensus.get() instanceof QuorumConsensus quorum) {
+        quorum.whenLogIsLost(this::takeOverLoss);
+      }
     }
     Optional<Finding> damage = repair.prepare(parts.engines.get(), parts.consensus.get());
     if (damage.isPresent()) {

@@ -17,6 +17,7 @@ import io.cairn.spi.auth.AccessPlugin;
 import io.cairn.spi.auth.Authenticator;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusException;
+import io.cairn.spi.consensus.QuorumConsensus;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Probe;
 import io.cairn.spi.network.MemberNetwork;
@@ -184,7 +185,7 @@ final class MemberRunTest {
   private CompletableFuture<StartResult> start(Supplier<CompletableFuture<Void>> fetch) {
     Consensus consensus =
         fake(
-            Consensus.class,
+            QuorumConsensus.class,
             (method, arguments) -> {
               if (method.equals("whenLogIsLost")) {
                 takesOver = (Predicate<ConsensusException>) arguments[0];

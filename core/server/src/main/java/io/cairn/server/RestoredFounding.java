@@ -137,8 +137,9 @@ public final class RestoredFounding implements ClusterFounding {
             ELECTION_MILLIS,
             0,
             0,
+            0,
             false,
-            0);
+            true);
     Configuration settings = parts.configure(List.of(), pluginsDir);
     try {
       engine(settings, consensus).beginLog(PluginContext.of(settings, disk, log), options, point);

@@ -2,13 +2,14 @@
 package io.cairn.spi.consensus;
 
 import io.cairn.spi.environment.ThreadSafe;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
  * Replicates commands to all members in the same order (C1-C17).
+ *
+ * <p>An engine declares further abilities by implementing {@link QuorumConsensus}, {@link
+ * ForcibleConsensus} or {@link SharedLogConsensus}.
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> Only {@link #start} and {@link #stop}. <b>Ownership.</b>
  * A proposal and its payload belong to the engine until they are applied or dropped.
@@ -62,9 +63,9 @@ public interface Consensus {
   CompletionStage<Long> readIndex();
 
   /**
-   * Returns a read index if one is available without waiting, and {@link #NO_INDEX} otherwise. If
-   * the engine {@linkplain #needsMajority decides by majority}, a cluster's only voter never has to
-   * wait, because it forms a majority by itself.
+   * Returns a read index if one is available without waiting, and {@link #NO_INDEX} otherwise.
+   * Unless the members {@linkplain SharedLogConsensus share a log}, a cluster's only voter never
+   * has to wait, because it forms a majority by itself.
    */
   long tryReadIndex();
 
@@ -73,21 +74,6 @@ public interface Consensus {
    * leader.
    */
   CompletionStage<Void> transferLeadership(long member);
-
-  /**
-   * Does nothing.
-   *
-   * @deprecated The kernel does not call this method. It calls {@link #distrustLeader}.
-   */
-  @Deprecated
-  default void campaign(long term) {}
-
-  /**
-   * Reports that the messages of the leader of {@code term} reach this member too late. The call is
-   * repeated while that lasts, and holds for an election timeout. The engine may replace the leader
-   * if a majority of the voters distrust it, but not for fewer. It may also ignore the call.
-   */
-  default void distrustLeader(long term) {}
 
   /** The engine's status: a consistent snapshot, possibly slightly stale. */
   ConsensusStatus status();
@@ -99,15 +85,6 @@ public interface Consensus {
   long acknowledgedIndex(long member);
 
   /**
-   * Whether commits need a majority of the voters. An engine returns false if its members share one
-   * external log. Any single member can then serve requests, and a member's data directory is only
-   * a cache.
-   */
-  default boolean needsMajority() {
-    return true;
-  }
-
-  /**
    * Returns the term that this member takes for the current one, or 0 to promise nothing (C17). A
    * member must stop returning a term before it helps to elect the leader of a later one. With the
    * terms of a majority, the kernel serves renewals and the leader's reads while {@link #readIndex}
@@ -116,47 +93,6 @@ public interface Consensus {
   default long vouchedTerm() {
     return 0;
   }
-
-  /**
-   * Returns how long {@code member} has been silent, or 0 if that is unknown. The result excludes
-   * any time during which the local member could not reach the shared log. This method is called
-   * only if the engine {@linkplain #needsMajority needs no majority}.
-   */
-  default long silentNanos(long member) {
-    return 0;
-  }
-
-  /**
-   * Distinguishes a copy of the log from its original, which has the same cluster id. The number is
-   * not negative, and changes when the engine finds that its log may be a copy. Each branch is
-   * archived separately. The result is valid while this member leads.
-   */
-  default long branch() {
-    return 0;
-  }
-
-  /**
-   * Reports that the data of a member has diverged. If a shared log holds a snapshot, that member
-   * may have stored it, so the leader must replace the snapshot before any member loads one. This
-   * method may be called before {@link #start}. Other engines ignore the call.
-   *
-   * @return a stage that completes when the report would survive a crash of this member
-   */
-  default CompletionStage<Void> distrustSnapshot() {
-    return CompletableFuture.allOf();
-  }
-
-  /**
-   * Registers a handler for the case that the engine learns from other members that this member has
-   * {@linkplain ConsensusException#isLogLost lost its log}. Without a handler, the engine
-   * terminates the process. Call this method before {@link #start} or {@link #fetchSnapshot}. If
-   * {@code takesOver} returns true, the engine sends no further message, and the caller stops the
-   * engine. An engine may ignore this registration.
-   *
-   * @param takesOver the handler. It is called on a lane or within those methods, and must not
-   *     block
-   */
-  default void whenLogIsLost(Predicate<ConsensusException> takesOver) {}
 
   /** Whether the engine implements {@link #fetchSnapshot}. */
   default boolean fetchesSnapshots() {

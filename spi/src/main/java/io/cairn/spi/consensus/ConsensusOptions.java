@@ -18,17 +18,12 @@ import java.util.List;
  * @param requestTimeoutMillis how long a proposal or a read may wait
  * @param waitingBytesMax the maximum bytes of pending proposals (C6)
  * @param waitingProposalsMax the maximum number of pending proposals (C6)
- * @param leaderLeaseReads whether a leader may serve reads without a round of heartbeats while it
- *     holds a lease from a quorum. This saves a round trip, but requires clocks that run at nearly
- *     the same rate. The server never enables this option, and Cairn's own engine always confirms
- *     reads
  * @param snapshotBytesPerSecondMax the maximum rate at which a snapshot is sent to another member;
  *     0 for no limit
  * @param forceNewCluster whether an engine with a {@linkplain SharedLogPlugin shared log} creates a
  *     missing log from this member's state. Other engines are {@linkplain ForcibleConsensus forced}
  * @param initialElectionTickAdvance whether a member shortens its first election timeout to about
- *     two heartbeats if it can reach a majority. This is {@code --initial-election-tick-advance},
- *     and must not be combined with {@code leaderLeaseReads}
+ *     two heartbeats if it can reach a majority. This is {@code --initial-election-tick-advance}
  */
 public record ConsensusOptions(
     long clusterId,
@@ -42,65 +37,11 @@ public record ConsensusOptions(
     int requestTimeoutMillis,
     long waitingBytesMax,
     int waitingProposalsMax,
-    boolean leaderLeaseReads,
     long snapshotBytesPerSecondMax,
     boolean forceNewCluster,
     boolean initialElectionTickAdvance) {
   /** Copies the list. */
   public ConsensusOptions {
     bootstrap = List.copyOf(bootstrap);
-  }
-
-  /** Creates the options of a member that does not force a new cluster. */
-  public ConsensusOptions(
-      long clusterId,
-      long memberId,
-      long incarnation,
-      long boot,
-      List<ConfigurationChange> bootstrap,
-      int heartbeatMillis,
-      int electionMillis,
-      boolean preVote,
-      int requestTimeoutMillis,
-      long waitingBytesMax,
-      int waitingProposalsMax,
-      boolean leaderLeaseReads,
-      long snapshotBytesPerSecondMax) {
-    this(
-        clusterId,
-        memberId,
-        incarnation,
-        boot,
-        bootstrap,
-        heartbeatMillis,
-        electionMillis,
-        preVote,
-        requestTimeoutMillis,
-        waitingBytesMax,
-        waitingProposalsMax,
-        leaderLeaseReads,
-        snapshotBytesPerSecondMax,
-        false,
-        true);
-  }
-
-  /**
-   * An alias for {@link #forceNewCluster}.
-   *
-   * @deprecated use {@link #forceNewCluster}
-   */
-  @Deprecated
-  public boolean goesOnAlone() {
-    return forceNewCluster;
-  }
-
-  /**
-   * An alias for {@link #initialElectionTickAdvance}.
-   *
-   * @deprecated use {@link #initialElectionTickAdvance}
-   */
-  @Deprecated
-  public boolean hastensFirstElection() {
-    return initialElectionTickAdvance;
   }
 }

@@ -6,8 +6,7 @@ import io.cairn.spi.plugin.PluginContext;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A consensus plugin whose members share one external log. Its engine {@linkplain
- * Consensus#needsMajority needs no majority}.
+ * A consensus plugin whose members share one external log.
  *
  * <p>The server ignores {@code --initial-cluster} for such an engine, and passes no initial
  * members. A new member picks a random id and adds itself by calling {@link
@@ -16,6 +15,9 @@ import java.util.concurrent.CompletableFuture;
  */
 @ThreadSafe
 public interface SharedLogPlugin extends ConsensusPlugin {
+  @Override
+  SharedLogConsensus create(PluginContext context, ConsensusOptions options);
+
   /**
    * Returns the id of the cluster that the log belongs to, and creates the log if there is none.
    * The server calls this for a member without a data directory. The call may block until the log

@@ -37,7 +37,7 @@ public interface StateMachine {
    * @param payload the command; empty for any other entry
    */
   @OnLane("any")
-  default void committed(long index, Bytes payload) {}
+  void committed(long index, Bytes payload);
 
   /**
    * Applies a configuration entry.
@@ -70,20 +70,15 @@ public interface StateMachine {
 
   /**
    * Makes all applied entries durable, and blocks until then. An engine with a shared log calls
-   * this when the member may hold the last copy of these entries. The default does nothing, which
-   * suits a state machine that keeps nothing across restarts.
+   * this when the member may hold the last copy of these entries.
    */
-  default void makeDurable() {}
+  void makeDurable();
 
   /** Like {@link #makeDurable}, but may finish in the background. */
-  default void beginMakingDurable() {
-    makeDurable();
-  }
+  void beginMakingDurable();
 
   /** The revision of the applied state as clients see it, or 0 if the state has no revisions. */
-  default long revision() {
-    return 0;
-  }
+  long revision();
 
   /**
    * Whether this state machine currently accepts committed commands before they are durable in this
@@ -91,9 +86,7 @@ public interface StateMachine {
    * {@link #logged}. The engine calls this method often, so the call must be cheap.
    */
   @OnLane("any")
-  default boolean appliesBeforeLogged() {
-    return false;
-  }
+  boolean appliesBeforeLogged();
 
   /**
    * Reports that this member's log durably holds the committed entries up to {@code index}. An
@@ -101,5 +94,5 @@ public interface StateMachine {
    * whenever the index grows. This method must not block.
    */
   @OnLane("any")
-  default void logged(long index) {}
+  void logged(long index);
 }

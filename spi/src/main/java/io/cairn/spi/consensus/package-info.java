@@ -63,7 +63,7 @@
  * </ul>
  *
  * <p>Each member may have its own log, as in Raft, or all may share one external log ({@link
- * io.cairn.spi.consensus.Consensus#needsMajority}).
+ * io.cairn.spi.consensus.SharedLogConsensus}).
  */
 @NullMarked
 package io.cairn.spi.consensus;

@@ -31,10 +31,9 @@ public interface MemberNetwork extends PeerNetwork {
 
   /**
    * Sets the response to {@link #ask} requests that arrive before {@link #start} is called. These
-   * early requests fail if no response has been set, or if the network does not implement this
-   * method.
+   * early requests fail if no response has been set.
    */
-  default void describeUntilStart(Bytes description) {}
+  void describeUntilStart(Bytes description);
 
   /**
    * Starts accepting connections from other members and connecting to them. The arguments identify

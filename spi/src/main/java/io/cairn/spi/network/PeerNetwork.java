@@ -5,7 +5,6 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -55,17 +54,11 @@ public interface PeerNetwork {
      *
      * @param isCertifiedFor a predicate on peer URLs. It is true if the caller has presented a
      *     verified peer certificate that is valid for the URL's host (N2)
+     * @param mayBeClient whether the certificates of clients are valid at this port. The caller may
+     *     then be a client, whatever its certificate names
      */
-    CompletionStage<Bytes> respond(Predicate<String> isCertifiedFor, Bytes request);
-
-    /**
-     * Responds to one request, for a network that can tell whether the certificates of clients are
-     * valid at its port. The caller may then be a client, whatever its certificate names.
-     */
-    default CompletionStage<Bytes> respond(
-        Predicate<String> isCertifiedFor, boolean mayBeClient, Bytes request) {
-      return respond(isCertifiedFor, request);
-    }
+    CompletionStage<Bytes> respond(
+        Predicate<String> isCertifiedFor, boolean mayBeClient, Bytes request);
   }
 
   /** Observes the state of the connections to peers. */
@@ -104,19 +97,11 @@ public interface PeerNetwork {
      * Reports that {@code member} refuses this member. Called at the first refusal and when the
      * reason changes, not at each attempt. After {@link Refusal#REMOVED} no attempt will ever
      * succeed: this member has been removed from the cluster and should stop.
-     */
-    void refused(long member, Refusal refusal);
-
-    /**
-     * Reports a refusal with its explanation. A network that transmits explanations calls this
-     * method instead of {@link #refused(long, Refusal)}.
      *
      * @param reason for {@link Refusal#UNWELCOME}, a string that contains the result of the other
      *     member's {@link Gate}
      */
-    default void refused(long member, Refusal refusal, String reason) {
-      refused(member, refusal);
-    }
+    void refused(long member, Refusal refusal, String reason);
   }
 
   /** The reason why a member refuses a connection from a peer. */
@@ -143,18 +128,11 @@ public interface PeerNetwork {
     /**
      * Returns the reason to refuse a peer, or null to accept the peer. The reason is a sentence for
      * the logs of both members.
-     */
-    @Nullable String refuses(long member, long incarnation, long boot);
-
-    /**
-     * Returns the reason to refuse a peer, or null to accept the peer. The peer may have
-     * {@linkplain PeerNetwork#present presented the history of its data directory}.
      *
-     * @param evidence the history that the peer has presented; empty if it presents none
+     * @param evidence what the peer has {@linkplain PeerNetwork#present presented}; empty if
+     *     nothing
      */
-    default @Nullable String refuses(long member, long incarnation, long boot, Bytes evidence) {
-      return refuses(member, incarnation, boot);
-    }
+    @Nullable String refuses(long member, long incarnation, long boot, Bytes evidence);
   }
 
   /** The result of {@link #connectedNanos} for a member without a connection. */
@@ -207,10 +185,9 @@ public interface PeerNetwork {
   /**
    * Registers the history of the data directory. In each handshake, this member presents the
    * history to the other member's {@link Gate}. The history is a few hundred bytes that stay the
-   * same while the process runs. Call this method before the first connection. If a network does
-   * not transmit the history, gates decide by incarnation and restart count.
+   * same while the process runs. Call this method before the first connection.
    */
-  default void present(Supplier<Bytes> evidence) {}
+  void present(Supplier<Bytes> evidence);
 
   /**
    * Registers the description of the cluster. Any client of a peer URL may read the description, in
@@ -221,18 +198,12 @@ public interface PeerNetwork {
   /** Requests the {@linkplain #describe cluster description} from the member at a peer URL. */
   CompletionStage<Bytes> ask(String url, long timeoutNanos);
 
-  /**
-   * Registers the only responder for {@link #askToJoin}. Register it before the first request. A
-   * network that does not support join requests ignores this call.
-   */
-  default void respondToJoins(JoinResponder responder) {}
+  /** Registers the only responder for {@link #askToJoin}. Register it before the first request. */
+  void respondToJoins(JoinResponder responder);
 
   /**
    * Sends a request of at most 32 KiB to the {@link JoinResponder} of the member at a peer URL. The
-   * caller need not be a member. By default the stage fails.
+   * caller need not be a member.
    */
-  default CompletionStage<Bytes> askToJoin(String url, Bytes request, long timeoutNanos) {
-    return CompletableFuture.failedStage(
-        new UnsupportedOperationException("this peer network does not carry requests to join"));
-  }
+  CompletionStage<Bytes> askToJoin(String url, Bytes request, long timeoutNanos);
 }

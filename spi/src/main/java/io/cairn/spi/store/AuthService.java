@@ -2,7 +2,6 @@
 package io.cairn.spi.store;
 
 import io.cairn.spi.environment.ThreadSafe;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Users, roles and permissions (V6-V10). */
@@ -16,17 +15,12 @@ public interface AuthService {
    * calls this before it reads a large request, so that unknown clients cannot use up the memory
    * that is set aside for large requests. The request itself is checked as usual.
    */
-  default CompletionStage<?> authorizeLargeRequest(Caller caller) {
-    return CompletableFuture.completedFuture(true);
-  }
+  CompletionStage<?> authorizeLargeRequest(Caller caller);
 
   /**
    * Checks that {@code caller} may change a local setting, such as the log level, that is kept
    * outside the store. Only administrators may do so. The call changes nothing, but is recorded in
    * the audit log if there is one.
    */
-  default CompletionStage<AuthResult> authorizeSetting(
-      Caller caller, String setting, String value) {
-    return execute(caller, new AuthRequest.UserList());
-  }
+  CompletionStage<AuthResult> authorizeSetting(Caller caller, String setting, String value);
 }

@@ -2,13 +2,12 @@
 package io.cairn.spi.store;
 
 import io.cairn.spi.environment.ThreadSafe;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The service that reads and writes keys (V6-V10). */
 @ThreadSafe
 public interface KvService {
-  /** The default of {@link #txnElementsMax}. */
+  /** The usual value of {@link #txnElementsMax}. */
   int TXN_ELEMENTS_MAX = 65_536;
 
   /** Reads a range. */
@@ -16,33 +15,25 @@ public interface KvService {
 
   /**
    * Reads a range of any length. Unless the memory of the call is unbounded, a long result may be
-   * delivered in parts. The default implementation never splits the result.
+   * delivered in parts.
    */
-  default CompletionStage<? extends RangeAnswer> rangeOfAnyLength(
-      Caller caller, RangeRequest request) {
-    return range(caller, request);
-  }
+  CompletionStage<? extends RangeAnswer> rangeOfAnyLength(Caller caller, RangeRequest request);
 
   /** Reads a range in parts, all at one revision; see {@link RangeStream}. */
   CompletionStage<RangeStream> rangeStream(Caller caller, RangeRequest request);
 
   /**
    * Estimates the size of a range in this member's local state. Permissions are checked as for a
-   * serializable read. The work is bounded, regardless of the number of keys. The default
-   * implementation refuses with {@link Reason.NotBuiltIn}.
+   * serializable read. The work is bounded, regardless of the number of keys.
    */
-  default CompletionStage<RangeUsage> usage(Caller caller, RangeUsage.Request request) {
-    return CompletableFuture.failedStage(new StoreException(new Reason.NotBuiltIn("range usage")));
-  }
+  CompletionStage<RangeUsage> usage(Caller caller, RangeUsage.Request request);
 
   /**
    * Measures a range and its history exactly, in this member's local state. Permissions are checked
    * as for a serializable read. No value is read; the time is proportional to the number of records
-   * in the range. The default implementation refuses with {@link Reason.NotBuiltIn}.
+   * in the range.
    */
-  default CompletionStage<Footprint> usage(Caller caller, Footprint.Request request) {
-    return CompletableFuture.failedStage(new StoreException(new Reason.NotBuiltIn("range usage")));
-  }
+  CompletionStage<Footprint> usage(Caller caller, Footprint.Request request);
 
   /** Sets a key. */
   CompletionStage<PutResult> put(Caller caller, PutRequest request);
@@ -59,9 +50,7 @@ public interface KvService {
    * transport therefore stops decoding at this limit, and responds with {@link
    * Reason.TooManyOperations}.
    */
-  default int txnElementsMax() {
-    return TXN_ELEMENTS_MAX;
-  }
+  int txnElementsMax();
 
   /** Compacts the history. */
   CompletionStage<HeaderResult> compact(Caller caller, CompactRequest request);

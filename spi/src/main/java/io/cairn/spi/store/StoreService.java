@@ -2,7 +2,6 @@
 package io.cairn.spi.store;
 
 import io.cairn.spi.environment.ThreadSafe;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** A store, divided into the services of etcd's v3 API (V6-V10). */
@@ -30,16 +29,11 @@ public interface StoreService {
    * Returns false while this member has found that it cannot serve, so that clients should use
    * another. This method must not block.
    */
-  default boolean isServing() {
-    return true;
-  }
+  boolean isServing();
 
   /**
    * Serves a request of {@code cairnutl} or the console. A transport passes the request and its
-   * response on unchanged; their format is private to Cairn. The default implementation refuses
-   * with {@link Reason.NotBuiltIn}.
+   * response on unchanged; their format is private to Cairn.
    */
-  default CompletionStage<Bytes> inspect(Caller caller, Bytes request) {
-    return CompletableFuture.failedStage(new StoreException(new Reason.NotBuiltIn("inspection")));
-  }
+  CompletionStage<Bytes> inspect(Caller caller, Bytes request);
 }

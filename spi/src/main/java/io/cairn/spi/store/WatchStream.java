@@ -3,7 +3,6 @@ package io.cairn.spi.store;
 
 import io.cairn.spi.environment.OnLane;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -49,9 +48,7 @@ public interface WatchStream extends AutoCloseable {
    *     events are no longer available or the store cannot read them again. After a failure, the
    *     transport ends the stream with an error that makes clients resume their watches
    */
-  default CompletionStage<List<Bytes>> readAgain() {
-    return CompletableFuture.failedStage(new StoreException(new Reason.Stopped()));
-  }
+  CompletionStage<List<Bytes>> readAgain();
 
   /** Cancels all watchers without sending further messages. */
   @Override

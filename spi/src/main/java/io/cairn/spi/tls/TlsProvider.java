@@ -44,6 +44,16 @@ public interface TlsProvider {
         public void refresh() {
           // This provider has no certificates to refresh.
         }
+
+        @Override
+        public boolean hasPeerCas() {
+          return false;
+        }
+
+        @Override
+        public boolean admitsClientsAsPeers() {
+          return false;
+        }
       };
 
   /** Loads the certificates, keys and CAs for connections with the given role (K1). */
@@ -131,17 +141,13 @@ public interface TlsProvider {
       boolean skipsVerification) {}
 
   /** Whether peer certificates must be issued by CAs that the operator has configured. */
-  default boolean hasPeerCas() {
-    return false;
-  }
+  boolean hasPeerCas();
 
   /**
    * Whether a client that passes the client listener could also pass the peer listener, if both are
    * open. With authentication, the server then refuses automatic joins. This method must not block.
    */
-  default boolean admitsClientsAsPeers() {
-    return false;
-  }
+  boolean admitsClientsAsPeers();
 
   /** Starts a check for renewed certificates, keys and CAs (K7), without waiting for the result. */
   void refresh();

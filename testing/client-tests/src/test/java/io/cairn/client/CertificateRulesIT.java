@@ -10,8 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,19 +31,10 @@ final class CertificateRulesIT {
   }
 
   @Test
-  void commonNameIsAcceptedWithAWarning() throws Exception {
-    Logger logger = Logger.getLogger("io.cairn.client");
-    List<String> records = new CopyOnWriteArrayList<>();
-    logger.setFilter(record -> records.add(record.getMessage()));
-
-    try (EmbeddedServer member = start("keyUsage=digitalSignature");
-        CairnClient cairn = builder(member, "db.example").connect()) {
-      assertThat(cairn.put("k", "v")).isPositive();
-      Await.until(() -> records.toString().contains("Common Name"));
-      assertThatThrownBy(builder(member, "other.example")::connect)
-          .hasMessageContaining("other.example");
-    } finally {
-      logger.setFilter(null);
+  void commonNameAloneIsRefusedAsByEtcdctl() throws Exception {
+    try (EmbeddedServer member = start("keyUsage=digitalSignature")) {
+      assertThatThrownBy(builder(member, "db.example")::connect)
+          .hasMessageContaining("Common Name");
     }
   }
 

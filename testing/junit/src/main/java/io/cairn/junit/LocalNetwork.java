@@ -222,7 +222,8 @@ final class LocalNetwork {
         if (other != null && links.containsKey(member)) {
           lose(other);
           other.lose(this);
-          other.report(observer -> observer.refused(self, PeerNetwork.Refusal.REMOVED));
+          other.report(observer ->
+              observer.refused(self, PeerNetwork.Refusal.REMOVED, "the member has been removed"));
         }
       }
     }
@@ -238,5 +239,8 @@ final class LocalNetwork {
       return CompletableFuture.failedStage(
           new IOException("a test store cannot contact '" + url + "'"));
     }
+
+    @Override
+    public void describeUntilStart(Bytes description) {}
   }
 }

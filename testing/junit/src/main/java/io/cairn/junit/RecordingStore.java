@@ -163,6 +163,11 @@ final class RecordingStore implements StoreService {
           current.get().kv().compact(caller, request),
           _ -> "done");
     }
+
+    @Override
+    public int txnElementsMax() {
+      return current.get().kv().txnElementsMax();
+    }
   }
 
   private final class Leases implements LeaseService {
@@ -286,5 +291,15 @@ final class RecordingStore implements StoreService {
       streams.remove(this);
       stream.close();
     }
+  }
+
+  @Override
+  public boolean isServing() {
+    return current.get().isServing();
+  }
+
+  @Override
+  public CompletionStage<Bytes> inspect(Caller caller, Bytes request) {
+    return current.get().inspect(caller, request);
   }
 }

@@ -7,6 +7,8 @@ import io.cairn.spi.store.Bytes;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +28,7 @@ public abstract class PeerEndpoint implements PeerNetwork {
   protected long self;
   protected long incarnation;
   protected long boot;
-  private Gate gate = (_, _, _) -> null;
+  private Gate gate = (_, _, _, _) -> null;
   private Supplier<Bytes> evidence = () -> Bytes.EMPTY;
 
   /** A refusal with its explanation. */
@@ -80,5 +82,11 @@ public abstract class PeerEndpoint implements PeerNetwork {
   @Override
   public void describe(Supplier<Bytes> next) {
     description = next;
+  }
+
+  @Override
+  public CompletionStage<Bytes> askToJoin(String url, Bytes request, long timeoutNanos) {
+    return CompletableFuture.failedStage(
+        new UnsupportedOperationException("this peer network does not carry requests to join"));
   }
 }

@@ -10,6 +10,7 @@ import io.cairn.kernel.command.Command;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.kernel.state.Tables;
 import io.cairn.spi.consensus.Leadership;
+import io.cairn.spi.consensus.SharedLogConsensus;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
@@ -176,7 +177,8 @@ public final class Archiver {
     }
 
     private void findHead(long id) throws IOException {
-      long branch = sources.context().consensus().branch();
+      long branch =
+          sources.context().consensus() instanceof SharedLogConsensus shared ? shared.branch() : 0;
       Timeline timeline =
           new Timeline(
               options.store(),

@@ -106,11 +106,7 @@ public final class TopCommand implements Command {
             number(total.failures()),
             size(total.bytes()));
     if (!load.silentMembers().isEmpty()) {
-      report
-          .out()
-          .printf(
-              "Not included: %s (down, starting, or of an older release)%n",
-              names(load.silentMembers()));
+      report.out().printf("Not included: %s (down or starting)%n", names(load.silentMembers()));
     }
     Function<Load.Row, String> client = row -> client(row.user(), row.address());
     Function<Load.Row, String> key = row -> Printable.of(row.key());

@@ -3,7 +3,6 @@ package io.cairn.kernel.access;
 
 import io.cairn.kernel.cluster.FeatureGate;
 import io.cairn.kernel.command.Command;
-import io.cairn.kernel.command.Feature;
 import io.cairn.kernel.command.FeatureLevel;
 import io.cairn.kernel.request.Permissions;
 import io.cairn.kernel.request.ServiceContext;
@@ -343,8 +342,7 @@ public final class AuthFacade implements AuthService {
 
   /** Only a restore gives a role the same range twice, so even a stale view shows that. */
   private Command<AuthResult> commandFor(AuthRequest request) {
-    if (request instanceof AuthRequest.RoleGrantPermission grant
-        && features.uses(Feature.REPLACE_PERMISSIONS)) {
+    if (request instanceof AuthRequest.RoleGrantPermission grant) {
       Permission granted = grant.permission();
       RoleRecord role = users().findRole(grant.role());
       if (granted != null && role != null) {

@@ -3,7 +3,6 @@ package io.cairn.kernel.access;
 
 import io.cairn.kernel.cluster.FeatureGate;
 import io.cairn.kernel.command.Command;
-import io.cairn.kernel.command.Feature;
 import io.cairn.kernel.command.FeatureLevel;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.kernel.request.StoreFutures;
@@ -71,10 +70,8 @@ final class UserBootstrap {
                   retry(number, String.valueOf(failure));
                 }
               });
-    } else if (features.uses(Feature.INITIAL_USERS)) {
-      propose(number);
     } else {
-      retry(number, "not all members have started with a release that supports initial users");
+      propose(number);
     }
   }
 
@@ -109,9 +106,6 @@ final class UserBootstrap {
               Reason.TooManyRequests _,
               Reason.AuthNotKnownToAll _ ->
               true;
-          // The proposer gives this reason if a member that has just been added suspends the
-          // feature.
-          case Reason.Internal _ -> true;
           default -> !Command.InitialUsers.appliesTo(context.callers().view());
         };
   }

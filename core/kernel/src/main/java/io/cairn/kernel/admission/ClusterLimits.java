@@ -21,8 +21,7 @@ import java.util.function.ToLongFunction;
  *
  * <p>The other members are asked for their limits every five seconds while this member receives
  * writes. A member's last reported limits stay in force until the member is removed, because that
- * member must be able to catch up after an outage. A member is ignored if it has never responded,
- * for example because it runs an older release.
+ * member must be able to catch up after an outage. A member is ignored if it has never responded.
  */
 @ThreadSafe
 final class ClusterLimits {

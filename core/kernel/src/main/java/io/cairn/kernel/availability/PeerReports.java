@@ -22,7 +22,7 @@ import java.util.function.Predicate;
 /** Asks the other voters whether they serve, while this member doubts that it does. */
 @OnLane("availability")
 final class PeerReports {
-  /** Stands for the response of a release before R6, which shows only that it can be reached. */
+  /** Stands for any other response, which shows only that the voter can be reached. */
   private static final Serving UNKNOWN = new Serving(false, false, false, 0);
 
   /** A voter's latest response, with the ticks of the request and of its arrival. */

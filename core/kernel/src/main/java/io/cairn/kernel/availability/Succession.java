@@ -7,6 +7,8 @@ import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.Leadership;
+import io.cairn.spi.consensus.QuorumConsensus;
+import io.cairn.spi.consensus.SharedLogConsensus;
 import io.cairn.spi.environment.EventLog.Level;
 import io.cairn.spi.environment.OnLane;
 
@@ -55,7 +57,7 @@ final class Succession {
   /** Whether this member may be better off than a leader whose links are slow. */
   boolean offersToLead() {
     return pauseTicksLeft <= 0
-        && consensus.needsMajority()
+        && !(consensus instanceof SharedLogConsensus)
         && symptoms.keepsUp()
         && peers.isMajorityPrompt();
   }
@@ -68,7 +70,8 @@ final class Succession {
     if (!leadership.equals(known)) {
       noteChange(leadership);
     }
-    boolean mayBeOneEntry = consensus.needsMajority() && peers.isLeaderPrompt(leadership);
+    boolean mayBeOneEntry =
+        !(consensus instanceof SharedLogConsensus) && peers.isLeaderPrompt(leadership);
     String cause = symptoms.findLateness(leadership.self(), mayBeOneEntry);
     if (cause == null) {
       forgetLateness();
@@ -77,8 +80,10 @@ final class Succession {
     lateTicks++;
     if (leadership.self()) {
       handOverIfDue(cause);
-    } else if (lateTicks >= DISTRUST_AFTER_TICKS && offersToLead()) {
-      consensus.distrustLeader(leadership.term());
+    } else if (lateTicks >= DISTRUST_AFTER_TICKS
+        && offersToLead()
+        && consensus instanceof QuorumConsensus quorum) {
+      quorum.distrustLeader(leadership.term());
     }
   }
 

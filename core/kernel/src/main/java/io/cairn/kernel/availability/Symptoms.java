@@ -14,6 +14,7 @@ import io.cairn.kernel.request.ServiceContext;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusStatus;
 import io.cairn.spi.consensus.Leadership;
+import io.cairn.spi.consensus.SharedLogConsensus;
 import io.cairn.spi.environment.OnLane;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -48,6 +49,9 @@ final class Symptoms {
   private long leaderlessTicks;
   private long unrenewableTicks;
 
+  /** For how long every round trip has taken an election timeout or more. */
+  private long slowTripTicks;
+
   Symptoms(ServiceContext context, PeerCalls calls, LongSupplier work, LongSupplier loggedIndex) {
     this.context = context;
     this.calls = calls;
@@ -76,6 +80,7 @@ final class Symptoms {
   void probe(boolean isUrgent, boolean peersShowRenewals) {
     read.tick(isUrgent || isWaiting());
     roundTrip.tick(isUrgent || doubtsLinks());
+    slowTripTicks = roundTrip.lag.ticks() >= ELECTION ? slowTripTicks + 1 : 0;
     unrenewableTicks = roundTrip.lag.waited() == 0 || peersShowRenewals ? 0 : unrenewableTicks + 1;
   }
 
@@ -132,13 +137,14 @@ final class Symptoms {
    * machine: a new term would need that disk, and so end the service from memory.
    *
    * @param mayBeOneEntry whether only the log's messages are slow. One large entry on a long link
-   *     does that under any leader, so the delay must last
+   *     does that under any leader, so the delay must be long, or last for two such entries
    */
   @Nullable String findLateness(boolean leads, boolean mayBeOneEntry) {
     if (leads && Math.min(unapplied.waited(), idleTicks) >= ELECTION) {
       return "it has stopped applying changes; check its disk";
     }
-    return roundTrip.lag.ticks() >= (mayBeOneEntry ? LASTING : ELECTION)
+    boolean outlastsEntries = roundTrip.lag.ticks() >= LASTING || slowTripTicks >= 2 * LASTING;
+    return slowTripTicks > 0 && (outlastsEntries || !mayBeOneEntry)
         ? "its links are slow, or its processors are busy"
         : null;
   }
@@ -151,8 +157,10 @@ final class Symptoms {
   private CompletableFuture<?> beginRoundTrip() {
     Consensus consensus = context.consensus();
     Leadership leadership = consensus.status().leadership();
-    long leader = consensus.needsMajority() || leadership.self() ? 0 : leadership.leader();
-    if (leader != 0 && consensus.silentNanos(leader) <= Ticks.toNanos(PROMPT, context)) {
+    long leader = leadership.self() ? 0 : leadership.leader();
+    if (leader != 0
+        && consensus instanceof SharedLogConsensus shared
+        && shared.silentNanos(leader) <= Ticks.toNanos(PROMPT, context)) {
       long timeoutNanos = Ticks.toNanos(ELECTION, context);
       return calls.ask(leader, new PeerRequest.Soundness(), timeoutNanos).toCompletableFuture();
     }

@@ -8,6 +8,7 @@ import io.cairn.kernel.peer.PeerResponse;
 import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.kernel.request.StoreFutures;
+import io.cairn.spi.consensus.SharedLogConsensus;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.metrics.MetricSink;
@@ -69,7 +70,8 @@ public final class ClusterFacade implements ClusterService {
     this.memberStatus = context.memberStatus();
     this.members = members;
     this.strict =
-        context.options().cluster().strictReconfigCheck() && context.consensus().needsMajority();
+        context.options().cluster().strictReconfigCheck()
+            && !(context.consensus() instanceof SharedLogConsensus);
     this.timeoutNanos = context.options().requestTimeoutMillis() * NANOS_PER_MILLI;
     this.leaderForwarder = new LeaderForwarder(context, this::leads, calls, context.background());
   }

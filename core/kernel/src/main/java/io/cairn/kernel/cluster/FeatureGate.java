@@ -2,7 +2,6 @@
 package io.cairn.kernel.cluster;
 
 import io.cairn.kernel.command.Command;
-import io.cairn.kernel.command.Feature;
 import io.cairn.kernel.request.Proposer;
 import io.cairn.kernel.request.StoreFutures;
 import io.cairn.spi.environment.ThreadSafe;
@@ -32,10 +31,5 @@ public final class FeatureGate {
     return members.membership().commonLevel() < level
         ? StoreFutures.refused(new Reason.AuthNotKnownToAll())
         : proposer.propose(new Command.RaiseLevel(level));
-  }
-
-  /** Whether the cluster uses {@code feature} at the moment. */
-  public boolean uses(Feature feature) {
-    return members.membership().uses(feature);
   }
 }

@@ -81,8 +81,7 @@ final class JoinService implements PeerNetwork.JoinResponder {
     return respond(isCertifiedFor, message);
   }
 
-  @Override
-  public CompletionStage<Bytes> respond(Predicate<String> isCertifiedFor, Bytes message) {
+  private CompletionStage<Bytes> respond(Predicate<String> isCertifiedFor, Bytes message) {
     JoinRequest request;
     try {
       request = JoinRequest.decode(message);

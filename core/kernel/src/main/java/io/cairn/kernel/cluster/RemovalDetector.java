@@ -6,6 +6,7 @@ import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.kernel.state.State;
 import io.cairn.spi.consensus.ForcibleConsensus.Position;
+import io.cairn.spi.consensus.SharedLogConsensus;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
@@ -68,7 +69,7 @@ public final class RemovalDetector implements MemberRegistry.Listener {
     this.network = network;
     this.scheduler = context.scheduler();
     this.lane = context.background();
-    this.sharesLog = !context.consensus().needsMajority();
+    this.sharesLog = context.consensus() instanceof SharedLogConsensus;
     this.askAfterNanos = Math.max(LINGER_NANOS, electionNanos());
   }
 

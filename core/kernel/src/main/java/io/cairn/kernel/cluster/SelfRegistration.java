@@ -4,6 +4,7 @@ package io.cairn.kernel.cluster;
 import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.kernel.request.ServiceContext;
+import io.cairn.spi.consensus.SharedLogConsensus;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Member;
 import java.util.Collections;
@@ -174,7 +175,9 @@ final class SelfRegistration {
   }
 
   private long silentNanos(Member member) {
-    return context.consensus().silentNanos(member.id());
+    return context.consensus() instanceof SharedLogConsensus shared
+        ? shared.silentNanos(member.id())
+        : 0;
   }
 
   /**

@@ -17,7 +17,6 @@ import io.cairn.spi.store.PutResult;
 import io.cairn.spi.store.TxnRequest;
 import io.cairn.spi.store.TxnResult;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A replicated command, which every member applies. The proposer has already decided everything
@@ -27,10 +26,6 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the type of the result
  */
 public sealed interface Command<R> {
-  /** The feature that a member needs to apply this command; null if it needs none. */
-  default @Nullable Feature feature() {
-    return null;
-  }
 
   /** Sets a key. */
   record Put(PutRequest request) implements Command<PutResult> {}
@@ -102,22 +97,12 @@ public sealed interface Command<R> {
       return decidedInTerm == 0 || (decidedInTerm == term && grantIndex <= newestGrant);
     }
 
-    @Override
-    public @Nullable Feature feature() {
-      return decidedInTerm == 0 ? null : Feature.CONDITIONAL_CHECKPOINT;
-    }
-
     /** The remaining TTL of one lease. */
     public record Remaining(long id, long ttlSeconds) {}
   }
 
   /** Sets the id of the cluster's timeline in an archive. */
-  record ArchiveTimeline(long id) implements Command<HeaderResult> {
-    @Override
-    public Feature feature() {
-      return Feature.ARCHIVE_TIMELINE;
-    }
-  }
+  record ArchiveTimeline(long id) implements Command<HeaderResult> {}
 
   /** Lists, raises or clears alarms. */
   record AlarmCommand(Alarm.Action action, Alarm alarm)
@@ -171,20 +156,10 @@ public sealed interface Command<R> {
     public static boolean appliesTo(AccessView access) {
       return !access.enabled() && access.revision() <= 1;
     }
-
-    @Override
-    public Feature feature() {
-      return Feature.INITIAL_USERS;
-    }
   }
 
   /** Issues a token for an account that is kept outside the store. */
-  record PluginLogin(AccountLogin login) implements Command<AuthResult> {
-    @Override
-    public Feature feature() {
-      return Feature.PLUGIN_LOGIN;
-    }
-  }
+  record PluginLogin(AccountLogin login) implements Command<AuthResult> {}
 
   /**
    * Grants a permission in place of all that the role has for its range. A role from etcd may have
@@ -192,10 +167,6 @@ public sealed interface Command<R> {
    */
   record ReplacePermissions(String role, AuthRequest.Permission permission)
       implements Command<AuthResult> {
-    @Override
-    public Feature feature() {
-      return Feature.REPLACE_PERMISSIONS;
-    }
 
     public AuthRequest grant() {
       return new AuthRequest.RoleGrantPermission(role, permission);

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * An ability that members of older releases lack, usually a command. Features are independent of
- * each other. A cluster uses a feature only while every member announces it (decision 032).
+ * An ability that a member announces, usually a command. The last release uses a feature only while
+ * every member announces it, and so must the release that introduces one (decision 032).
  *
  * <p>A member announces its features as the build metadata of its semantic version, for example
  * {@code 3.7.1+archive-timeline.plugin-login}. Every release stores that string unchanged, whether

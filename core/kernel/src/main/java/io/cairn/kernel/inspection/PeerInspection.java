@@ -30,7 +30,7 @@ public final class PeerInspection {
     responder = function;
   }
 
-  /** The result is empty if the member is unreachable, is starting, or runs an older release. */
+  /** The result is empty if the member is unreachable or is starting. */
   public CompletionStage<Optional<Bytes>> ask(long member, Bytes question) {
     return calls
         .ask(member, new PeerRequest.Inspect(question), TIMEOUT_NANOS)

@@ -10,6 +10,7 @@ import io.cairn.kernel.peer.PeerResponse;
 import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.request.StoreFutures;
 import io.cairn.spi.consensus.Consensus;
+import io.cairn.spi.consensus.SharedLogConsensus;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
@@ -61,13 +62,10 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
   // Written by the thread that stops the member, read by the lane.
   private volatile boolean stopped;
 
-  /**
-   * The result of polling the other voters. {@code sound} lists the voters with no known engine
-   * damage. {@code older} lists the voters whose release is too old to support the request.
-   */
-  private record Census(List<Long> sound, List<Long> older, int voters) {
+  /** The result of polling the other voters. {@code sound} lists those with no known damage. */
+  private record Census(List<Long> sound, int voters) {
     boolean hasMajority() {
-      return sound.size() + older.size() > voters / 2;
+      return sound.size() > voters / 2;
     }
   }
 
@@ -118,9 +116,8 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
     }
     found.compareAndSet(null, damage);
     Census census =
-        new Census(
-            otherVoters().stream().filter(this::isConnected).toList(), List.of(), voters().size());
-    if (!consensus.needsMajority() || census.hasMajority()) {
+        new Census(otherVoters().stream().filter(this::isConnected).toList(), voters().size());
+    if (consensus instanceof SharedLogConsensus || census.hasMajority()) {
       leave(damage);
     } else {
       logStay(damage, census);
@@ -133,27 +130,17 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
    * member's engine can be rebuilt, the member refuses clients from then on.
    */
   public void contradicted(long revision) {
-    var _ =
-        canRebuild()
-            .thenAccept(possible -> {
-              if (possible) {
-                member.withdraw();
-                StorageException.Damaged damage = Finding.divergence(revision);
-                lane.execute(() -> rebuild.orElseThrow().whenDiverged().accept(damage));
-                leaveWhenPossible(damage, /* diverged= */ true);
-              }
-            });
+    if (canRebuild()) {
+      member.withdraw();
+      StorageException.Damaged damage = Finding.divergence(revision);
+      lane.execute(() -> rebuild.orElseThrow().whenDiverged().accept(damage));
+      leaveWhenPossible(damage, /* diverged= */ true);
+    }
   }
 
-  /**
-   * Whether this member's engine can be rebuilt. Rebuilding must be enabled, and every voter that
-   * may become the leader must be able to send a snapshot.
-   */
-  public CompletionStage<Boolean> canRebuild() {
-    if (rebuild.isEmpty() || !consensus.needsMajority()) {
-      return CompletableFuture.completedFuture(rebuild.isPresent());
-    }
-    return takeCensus().thenApply(census -> census.older().isEmpty());
+  /** Whether the rebuilding of this member's engine is enabled. */
+  boolean canRebuild() {
+    return rebuild.isPresent();
   }
 
   /**
@@ -168,10 +155,10 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
     if (found.compareAndSet(null, damage)) {
       rebuild.orElseThrow().whenFound().run();
       lane.execute(() -> {
-        if (consensus.needsMajority()) {
+        if (!(consensus instanceof SharedLogConsensus shared)) {
           attempt(damage, 0);
         } else if (diverged) {
-          distrustSnapshotAndLeave(damage);
+          distrustSnapshotAndLeave(shared, damage);
         } else {
           leave(damage);
         }
@@ -200,8 +187,9 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
    * A diverged leader may have stored the snapshot of a shared log, and no other member knows of
    * the divergence. The wait is limited, because the next start repeats the report.
    */
-  private void distrustSnapshotAndLeave(StorageException.Damaged damage) {
-    CompletableFuture<Void> reported = consensus.distrustSnapshot().toCompletableFuture().copy();
+  private void distrustSnapshotAndLeave(
+      SharedLogConsensus shared, StorageException.Damaged damage) {
+    CompletableFuture<Void> reported = shared.distrustSnapshot().toCompletableFuture().copy();
     var _ =
         scheduler.after(
             REPORT_NANOS,
@@ -243,19 +231,17 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
    * voter with the longest log is preferred.
    */
   private CompletionStage<Void> handOver(Census census) {
-    return (census.sound().isEmpty() ? census.older() : census.sound())
-        .stream()
-            .filter(_ -> consensus.status().leadership().self())
-            .max(Comparator.comparingLong(consensus::acknowledgedIndex))
-            .map(consensus::transferLeadership)
-            .orElseGet(() -> CompletableFuture.completedFuture(null));
+    return census.sound().stream()
+        .filter(_ -> consensus.status().leadership().self())
+        .max(Comparator.comparingLong(consensus::acknowledgedIndex))
+        .map(consensus::transferLeadership)
+        .orElseGet(() -> CompletableFuture.completedFuture(null));
   }
 
   private CompletableFuture<Census> takeCensus() {
     PeerCalls calls = new PeerCalls(network);
     int voters = voters().size();
     List<Long> sound = new CopyOnWriteArrayList<>();
-    List<Long> older = new CopyOnWriteArrayList<>();
     List<CompletableFuture<?>> asked = new ArrayList<>();
     for (long voter : otherVoters()) {
       asked.add(
@@ -266,19 +252,10 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
                   sound.add(voter);
                 }
               })
-              .exceptionallyCompose(failure ->
-                  // Either the voter is down, or its release does not support the request. To tell
-                  // which, send CompactionHash, which every release supports. If the voter
-                  // responds, it runs an older release.
-                  StoreFutures.cause(failure) instanceof TimeoutException
-                      ? CompletableFuture.completedFuture(null)
-                      : calls
-                          .ask(voter, new PeerRequest.CompactionHash(0), RESPONSE_NANOS)
-                          .thenAccept(_ -> older.add(voter)))
               .toCompletableFuture());
     }
     return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-        .handle((_, _) -> new Census(sound, older, voters));
+        .handle((_, _) -> new Census(sound, voters));
   }
 
   private List<Long> voters() {

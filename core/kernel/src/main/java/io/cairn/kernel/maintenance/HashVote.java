@@ -12,6 +12,7 @@ import io.cairn.kernel.peer.PeerRequest;
 import io.cairn.kernel.peer.PeerResponse;
 import io.cairn.kernel.peer.PeerResponse.CompactionHash;
 import io.cairn.kernel.request.ServiceContext;
+import io.cairn.spi.consensus.SharedLogConsensus;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Alarm;
@@ -151,7 +152,7 @@ final class HashVote {
   }
 
   /** Makes a member of the majority replace the snapshot in a shared log. */
-  private void protectSnapshot(MemberHashes hashes) {
+  private void protectSnapshot(SharedLogConsensus shared, MemberHashes hashes) {
     List<Long> atFault = hashes.atFault();
     long term = context.memberStatus().leadership().term();
     if (atFault.contains(context.options().memberId())) {
@@ -161,31 +162,22 @@ final class HashVote {
               .findFirst()
               .orElseThrow();
       // A rebuild transfers leadership anyway. The next comparison repeats a failed transfer.
-      var _ =
-          damage
-              .canRebuild()
-              .thenAccept(rebuilds -> {
-                if (!rebuilds) {
-                  // An operator may replace this member before the successor compares.
-                  var _ =
-                      context
-                          .consensus()
-                          .transferLeadership(successor)
-                          .thenCompose(_ -> context.consensus().distrustSnapshot());
-                }
-              });
+      if (!damage.canRebuild()) {
+        // An operator may replace this member before the successor compares.
+        var _ = shared.transferLeadership(successor).thenCompose(_ -> shared.distrustSnapshot());
+      }
     } else if (!atFault.isEmpty()
         && !atFault.contains(MemberHashes.UNKNOWN_MEMBER)
         && term != distrustedTerm) {
       distrustedTerm = term;
-      var _ = context.consensus().distrustSnapshot();
+      var _ = shared.distrustSnapshot();
     }
   }
 
   /** Tells each member whose hash differs from the majority's to rebuild its engine. */
   private void contradict(long revision, MemberHashes hashes) {
-    if (!context.consensus().needsMajority()) {
-      context.background().execute(() -> protectSnapshot(hashes));
+    if (context.consensus() instanceof SharedLogConsensus shared) {
+      context.background().execute(() -> protectSnapshot(shared, hashes));
     }
     for (long member : hashes.atFault()) {
       if (member == context.options().memberId()) {

@@ -173,19 +173,12 @@ public final class HistoryComparison {
    */
   public CompletableFuture<List<Long>> findDifferingMembers() {
     return compareContent()
-        .thenCompose(content -> {
-          List<Long> differing = content.hashes().differingFrom(content.own().hash());
-          if (!content.hashes().atFault().contains(context.options().memberId())) {
-            return CompletableFuture.completedFuture(differing);
+        .thenApply(content -> {
+          boolean isAtFault = content.hashes().atFault().contains(context.options().memberId());
+          if (isAtFault && damage.canRebuild()) {
+            throw Finding.divergence(content.own().hashRevision());
           }
-          return damage
-              .canRebuild()
-              .thenApply(possible -> {
-                if (possible) {
-                  throw Finding.divergence(content.own().hashRevision());
-                }
-                return differing;
-              });
+          return content.hashes().differingFrom(content.own().hash());
         });
   }
 

@@ -68,7 +68,7 @@ final class PeerCodec {
       case PeerRequest.Compared(RevisionKey next, long last, long equalMillis) ->
           message(COMPARED, next.main(), next.sub(), last, equalMillis);
       case PeerRequest.Soundness() -> message(SOUNDNESS);
-      // Earlier releases ignore the field, and their response proves that they can be reached.
+      // R8 decodes these two only as variants of SOUNDNESS.
       case PeerRequest.Serving() -> message(SOUNDNESS, SERVING);
       case PeerRequest.Fits() -> message(SOUNDNESS, FITS);
       case PeerRequest.Contradicted(long revision) -> message(CONTRADICTED, revision);
@@ -257,9 +257,7 @@ final class PeerCodec {
   }
 
   private static PeerResponse serving(ByteBuffer in) {
-    boolean isPrompt = in.getLong() != 0;
-    return in.hasRemaining()
-        ? new PeerResponse.Serving(isPrompt, in.getLong() != 0, in.getLong() != 0, in.getLong())
-        : new PeerResponse.Serving(isPrompt, false, false, 0);
+    return new PeerResponse.Serving(
+        in.getLong() != 0, in.getLong() != 0, in.getLong() != 0, in.getLong());
   }
 }

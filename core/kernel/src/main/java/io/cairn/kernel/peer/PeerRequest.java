@@ -9,7 +9,7 @@ import io.cairn.spi.store.Refusal;
 /** A request to another member's kernel. Most requests go to the leader. */
 public sealed interface PeerRequest {
   /**
-   * Renews a lease. A member of release R6 or earlier sends only the first field.
+   * Renews a lease.
    *
    * @param vouchedTerm as consensus reported it on {@code sender}, after the client's request
    */
@@ -54,15 +54,10 @@ public sealed interface PeerRequest {
   /** Asks whether the member's storage engine is free of known damage. */
   record Soundness() implements PeerRequest {}
 
-  /**
-   * Asks whether the member serves promptly. An earlier release responds as to {@link Soundness}.
-   */
+  /** Asks whether the member serves promptly. */
   record Serving() implements PeerRequest {}
 
-  /**
-   * Asks whether the store fits into the member's quota. An earlier release responds as to {@link
-   * Soundness}.
-   */
+  /** Asks whether the store fits into the member's quota. */
   record Fits() implements PeerRequest {
     /** The reason with which a member says no. */
     public static final Reason REFUSAL =

@@ -53,7 +53,7 @@ public sealed interface PeerResponse {
   record Sound() implements PeerResponse {}
 
   /**
-   * The response to {@link PeerRequest.Serving}. Release R6 sends only the first field.
+   * The response to {@link PeerRequest.Serving}.
    *
    * @param isPrompt whether the member's linearizable reads are quick
    * @param offersToLead whether the member keeps up, and a majority responds to it quickly

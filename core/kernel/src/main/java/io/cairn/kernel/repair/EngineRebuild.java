@@ -13,6 +13,7 @@ import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.PeerResponse;
 import io.cairn.kernel.snapshot.ReplacementEngine;
 import io.cairn.spi.consensus.Consensus;
+import io.cairn.spi.consensus.SharedLogConsensus;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
@@ -71,7 +72,7 @@ public final class EngineRebuild {
 
   /** Whether an engine can be rebuilt with this kind of consensus. */
   public static boolean isPossibleWith(Consensus consensus) {
-    return consensus.fetchesSnapshots() || !consensus.needsMajority();
+    return consensus.fetchesSnapshots() || consensus instanceof SharedLogConsensus;
   }
 
   /**

@@ -3,8 +3,6 @@ package io.cairn.kernel.request;
 
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.command.CommandCodec;
-import io.cairn.kernel.command.Feature;
-import io.cairn.kernel.command.OlderForms;
 import io.cairn.kernel.metrics.RequestMetrics;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.state.StatePublisher;
@@ -23,7 +21,6 @@ import io.cairn.spi.store.Reason;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /** Proposes commands to a consensus engine. */
 @ThreadSafe
@@ -43,15 +40,10 @@ public final class ConsensusProposer implements Proposer {
   private final TimeoutClassifier timeoutClassifier;
   private final RequestMetrics metrics;
   private final ProposalObserver observer;
-  private final Predicate<Feature> inUse;
   private final int maxRequestBytes;
   private final AtomicLong requestIds;
 
-  /**
-   * Creates a proposer for the member that {@code options} describes.
-   *
-   * @param inUse whether the cluster uses a feature at the moment
-   */
+  /** Creates a proposer for the member that {@code options} describes. */
   public ConsensusProposer(
       KernelOptions options,
       Consensus consensus,
@@ -60,9 +52,7 @@ public final class ConsensusProposer implements Proposer {
       TimeoutClassifier timeoutClassifier,
       TimeSource time,
       RequestMetrics metrics,
-      ProposalObserver observer,
-      Predicate<Feature> inUse) {
-    this.inUse = inUse;
+      ProposalObserver observer) {
     this.memberStatus = memberStatus;
     this.observer = observer;
     this.consensus = consensus;
@@ -104,16 +94,11 @@ public final class ConsensusProposer implements Proposer {
         > statePublisher.state().appliedIndex() + APPLY_LAG_MAX) {
       return StoreFutures.refused(new Reason.TooManyRequests());
     }
-    Command<?> logged = OlderForms.forCluster(command, inUse);
-    if (logged == null) {
-      return StoreFutures.refused(
-          new Reason.Internal("the cluster does not use the feature " + command.feature()));
-    }
     // The attributes grow with each feature. A small limit must not prevent a member's start.
     int bytesMax =
         command instanceof Command.MemberAttributes ? Integer.MAX_VALUE : maxRequestBytes;
     long requestId = requestIds.incrementAndGet();
-    Bytes payload = CommandCodec.encode(requestId, identity, logged, bytesMax);
+    Bytes payload = CommandCodec.encode(requestId, identity, command, bytesMax);
     if (payload == null) {
       return StoreFutures.refused(new Reason.RequestTooLarge());
     }

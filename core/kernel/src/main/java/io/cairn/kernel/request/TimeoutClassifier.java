@@ -4,6 +4,7 @@ package io.cairn.kernel.request;
 import io.cairn.spi.consensus.Configuration;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.Leadership;
+import io.cairn.spi.consensus.SharedLogConsensus;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.network.PeerNetwork;
@@ -50,7 +51,7 @@ public final class TimeoutClassifier {
   /** Returns the probable cause for a proposal that has just timed out. */
   TimedOut.Cause cause() {
     Leadership leadership = memberStatus.leadership();
-    if (leadership.leader() == 0 || !consensus.needsMajority()) {
+    if (leadership.leader() == 0 || consensus instanceof SharedLogConsensus) {
       return TimedOut.Cause.NONE;
     }
     if (time.nanos() - leaderSinceNanos <= windowNanos) {

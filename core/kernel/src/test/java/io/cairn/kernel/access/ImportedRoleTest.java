@@ -4,14 +4,11 @@ package io.cairn.kernel.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.kernel.cluster.MemberChange;
-import io.cairn.kernel.command.Command;
-import io.cairn.kernel.command.CommandCodec;
 import io.cairn.kernel.command.FeatureLevel;
 import io.cairn.kernel.request.PendingResult;
 import io.cairn.kernel.virtual.KernelWorld;
 import io.cairn.kernel.virtual.NamedCallers;
 import io.cairn.spi.auth.AccessTable;
-import io.cairn.spi.auth.Identity;
 import io.cairn.spi.auth.RoleRecord;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthRequest.Permission;
@@ -59,17 +56,6 @@ final class ImportedRoleTest {
         .isEqualTo(new Reason.InvalidAuthManagement());
 
     assertThat(permissions()).containsExactly(BOTH, BOTH);
-  }
-
-  @Test
-  void roleStaysEqualToThatOfAnOlderMember() {
-    change(MemberChange.add(77, List.of("http://127.0.0.2:2380"), true, 1));
-    var older = new Command.MemberAttributes(77, "other", List.of(), "3.7.1", FeatureLevel.NEWEST);
-    world.consensus().commit(CommandCodec.encode(1, Identity.ANONYMOUS, older));
-
-    world.done(grant(READ));
-
-    assertThat(permissions()).containsExactly(READ, BOTH);
   }
 
   private CompletableFuture<AuthResult> grant(Permission permission) {

@@ -102,22 +102,6 @@ final class UserBootstrapTest {
   }
 
   @Test
-  void memberOfAnOlderReleaseIsAwaited() {
-    change(MemberChange.add(77, List.of("http://127.0.0.2:2380"), true, 1));
-    commit(new Command.MemberAttributes(77, "other", List.of(), "3.7.1", FeatureLevel.NEWEST));
-    CompletableFuture<Void> started = initialize(rootAnd("ann"));
-    world.time.passMillis(10_000);
-    assertThat(started).isNotDone();
-
-    commit(
-        new Command.MemberAttributes(
-            77, "other", List.of(), "3.7.1+initial-users", FeatureLevel.NEWEST));
-    world.time.passMillis(1_000);
-
-    assertThat(started).isCompleted();
-  }
-
-  @Test
   void refusedChangeUndoesTheEarlierOnes() {
     assertThat(world.refused(initialize(rootAnd("")))).isEqualTo(new Reason.UserEmpty());
     assertThat(users()).isEmpty();

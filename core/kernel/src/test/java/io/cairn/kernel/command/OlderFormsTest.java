@@ -10,38 +10,31 @@ import io.cairn.spi.auth.PasswordCheck.Account;
 import io.cairn.spi.store.Bytes;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.Predicate;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** Logs hold both encodings of these commands, so neither may change. */
 final class OlderFormsTest {
-  record Row(Feature feature, Command<?> command, String own, String older) {}
+  record Row(Command<?> command, String own, String older) {}
 
   static final List<Row> ROWS =
       List.of(
+          new Row(new Command.ArchiveTimeline(9), "a20600cabb01020809", "5a040a021009a20600"),
           new Row(
-              Feature.ARCHIVE_TIMELINE,
-              new Command.ArchiveTimeline(9),
-              "a20600cabb01020809",
-              "5a040a021009a20600"),
-          new Row(
-              Feature.CONDITIONAL_CHECKPOINT,
               new LeaseCheckpoint(List.of(new LeaseCheckpoint.Remaining(7, 30)), 2, 5),
               "a20600d2bb010a0a040807101e10021805",
               "5a0e0a0210020a0210050a040807101ea20600"),
           new Row(
-              Feature.PLUGIN_LOGIN,
               new Command.PluginLogin(new AccountLogin("f", new Account("u", List.of("r")))),
               "a20600dabb01090a01661201751a0172",
               "a20600a23f071a056600750072"));
 
   @ParameterizedTest
   @FieldSource("ROWS")
-  void encodingDependsOnlyOnTheFeatureOfTheCommand(Row row) {
-    assertThat(encode(row.command(), feature -> feature == row.feature())).isEqualTo(row.own());
-    assertThat(encode(row.command(), feature -> feature != row.feature())).isEqualTo(row.older());
+  void ownEncodingIsWritten(Row row) {
+    Bytes encoded = CommandCodec.encode(0, Identity.ANONYMOUS, row.command());
+
+    assertThat(HexFormat.of().formatHex(encoded.toByteArray())).isEqualTo(row.own());
   }
 
   @ParameterizedTest
@@ -53,11 +46,6 @@ final class OlderFormsTest {
             row.command() instanceof Command.PluginLogin(var login)
                 ? new Command.Auth(login.request())
                 : row.command());
-  }
-
-  private static String encode(Command<?> command, Predicate<Feature> inUse) {
-    Command<?> form = Objects.requireNonNull(OlderForms.forCluster(command, inUse));
-    return HexFormat.of().formatHex(CommandCodec.encode(0, Identity.ANONYMOUS, form).toByteArray());
   }
 
   private static Command<?> decode(String hex) {

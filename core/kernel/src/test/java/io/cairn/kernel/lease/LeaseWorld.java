@@ -26,11 +26,11 @@ import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.consensus.Configuration;
 import io.cairn.spi.consensus.ConfigurationChange;
-import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.consensus.ConsensusStatus;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.consensus.Proposal;
+import io.cairn.spi.consensus.QuorumConsensus;
 import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.environment.Probe;
 import io.cairn.spi.storage.Mutation;
@@ -48,12 +48,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /**
  * The parts of a member that leases need: commands are applied when the test says so, in the
  * current term.
  */
-final class LeaseWorld implements Proposer, Consensus {
+final class LeaseWorld implements Proposer, QuorumConsensus {
   static final int ELECTION_MILLIS = 1000;
 
   private record Pending(Command<?> command, CompletableFuture<Object> answer) {}
@@ -338,6 +339,11 @@ final class LeaseWorld implements Proposer, Consensus {
   public CompletionStage<Void> transferLeadership(long member) {
     successors.add(member);
     return CompletableFuture.allOf();
+  }
+
+  @Override
+  public void whenLogIsLost(Predicate<ConsensusException> takesOver) {
+    throw new UnsupportedOperationException();
   }
 
   @Override

@@ -9,7 +9,6 @@ import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.lease.LeaseRegistry;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.peer.PeerCalls;
-import io.cairn.kernel.peer.PeerRequest;
 import io.cairn.kernel.peer.PeerResponse;
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.kernel.request.MemberStatus;
@@ -22,6 +21,7 @@ import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusStatus;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.consensus.Proposal;
+import io.cairn.spi.consensus.SharedLogConsensus;
 import io.cairn.spi.consensus.SnapshotSource;
 import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.environment.EventLog;
@@ -41,7 +41,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class DamagedStorageTest {
@@ -67,7 +66,7 @@ final class DamagedStorageTest {
   private DamagedStorage member(long leader, Optional<DamagedStorage.Rebuild> rebuild) {
     return new DamagedStorage(
         status,
-        new Transfers(leader),
+        sharesLog ? new SharedLog(leader) : new Transfers(leader),
         network,
         time,
         new Recorder(),
@@ -84,18 +83,11 @@ final class DamagedStorageTest {
   }
 
   /** Connects a voter that gives this response; null stands for a release without repair. */
-  private void connect(long voter, @Nullable PeerResponse soundness) {
+  private void connect(long voter, PeerResponse soundness) {
     String url = "http://" + voter;
     network.reach(voter, List.of(url));
     network.connected.put(voter, 1L);
-    new PeerCalls(peers.join(voter, url))
-        .serve(request ->
-            request instanceof PeerRequest.Soundness
-                ? soundness == null
-                    ? CompletableFuture.failedFuture(
-                        new IllegalArgumentException("unknown request"))
-                    : CompletableFuture.completedFuture(soundness)
-                : CompletableFuture.completedFuture(new PeerResponse.NotNow()));
+    new PeerCalls(peers.join(voter, url)).serve(_ -> CompletableFuture.completedFuture(soundness));
   }
 
   private void runTasks() {
@@ -192,20 +184,6 @@ final class DamagedStorageTest {
               end -> assertThat(end.reason()).isEqualTo(new Reason.Stopped()));
       assertThat(world.refused(backup.next())).isEqualTo(new Reason.CallCanceled());
     }
-  }
-
-  @Test
-  void withAnOlderReleaseDamageStopsTheMemberButDivergenceDoesNot() {
-    connect(2, null);
-    connect(3, new PeerResponse.Sound());
-    DamagedStorage member = rebuildingMember(3);
-
-    member.contradicted(7);
-    runTasks();
-    assertThat(status.rejectionWithoutLeader(Caller.LOCAL)).isNull();
-
-    member.accept(damage);
-    assertThatThrownBy(this::runTasks).isSameAs(damage);
   }
 
   @Test
@@ -316,8 +294,29 @@ final class DamagedStorageTest {
     }
   }
 
+  private final class SharedLog extends Transfers implements SharedLogConsensus {
+    SharedLog(long leader) {
+      super(leader);
+    }
+
+    @Override
+    public long silentNanos(long member) {
+      return 0;
+    }
+
+    @Override
+    public long branch() {
+      return 0;
+    }
+
+    @Override
+    public CompletionStage<Void> distrustSnapshot() {
+      return distrusted;
+    }
+  }
+
   /** Three voters and a learner; nothing can be proposed or read. */
-  private final class Transfers implements Consensus {
+  private class Transfers implements Consensus {
     private final long leader;
 
     Transfers(long leader) {
@@ -328,16 +327,6 @@ final class DamagedStorageTest {
     public CompletionStage<Void> transferLeadership(long member) {
       successors.add(member);
       return new CompletableFuture<>();
-    }
-
-    @Override
-    public boolean needsMajority() {
-      return !sharesLog;
-    }
-
-    @Override
-    public CompletionStage<Void> distrustSnapshot() {
-      return distrusted;
     }
 
     @Override

@@ -66,14 +66,6 @@ final class PeerCodecTest {
   }
 
   @Test
-  void reportOfR6VouchesForNoTerm() {
-    Bytes message = PeerCodec.encode(new PeerResponse.Serving(true, true, true, 9)).slice(0, 10);
-
-    assertThat(PeerCodec.decodeResponse(message))
-        .isEqualTo(new PeerResponse.Serving(true, false, false, 0));
-  }
-
-  @Test
   void temporaryRefusalIsAnsweredAsNotNow() {
     Bytes message = PeerCodec.encode(new PeerResponse.Refused(new Reason.NotPrimaryLessor()));
 

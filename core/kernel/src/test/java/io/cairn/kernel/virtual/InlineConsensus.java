@@ -11,6 +11,7 @@ import io.cairn.spi.consensus.ConsensusStatus;
 import io.cairn.spi.consensus.DropReason;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.consensus.Proposal;
+import io.cairn.spi.consensus.SharedLogConsensus;
 import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.store.Bytes;
 import java.time.Duration;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * proposer's thread. While {@link #hold} is on, entries are held and later applied as one batch.
  * The log can be passed to the member's next run.
  */
-public final class InlineConsensus implements Consensus {
+public class InlineConsensus implements Consensus {
   /** An entry that a run has committed. */
   public record Entry(long index, long term, Bytes payload, @Nullable ConfigurationChange change) {}
 
@@ -40,7 +41,6 @@ public final class InlineConsensus implements Consensus {
   private final long memberId;
   private boolean deposed;
   private long followed;
-  private boolean sharesLog;
   private long term;
   private boolean hold;
   private boolean stopped;
@@ -118,24 +118,9 @@ public final class InlineConsensus implements Consensus {
     isCutOff = true;
   }
 
-  /** Makes this engine pass for one with a shared log. */
-  synchronized void shareLog() {
-    sharesLog = true;
-  }
-
-  @Override
-  public synchronized boolean needsMajority() {
-    return !sharesLog;
-  }
-
   /** Reports how long a member has been silent. */
   public synchronized void silence(long member, Duration duration) {
     silences.put(member, duration);
-  }
-
-  @Override
-  public synchronized long silentNanos(long member) {
-    return silences.getOrDefault(member, Duration.ZERO).toNanos();
   }
 
   /** Reports the index that a member has acknowledged. */
@@ -263,5 +248,27 @@ public final class InlineConsensus implements Consensus {
       throw new IllegalStateException("start comes first");
     }
     return machine;
+  }
+
+  /** An engine that passes for one with a shared log. */
+  static final class OnSharedLog extends InlineConsensus implements SharedLogConsensus {
+    OnSharedLog(long memberId, List<Entry> log) {
+      super(memberId, log);
+    }
+
+    @Override
+    public synchronized long silentNanos(long member) {
+      return super.silences.getOrDefault(member, Duration.ZERO).toNanos();
+    }
+
+    @Override
+    public long branch() {
+      return 0;
+    }
+
+    @Override
+    public CompletionStage<Void> distrustSnapshot() {
+      return CompletableFuture.allOf();
+    }
   }
 }

@@ -170,7 +170,7 @@ public final class KernelWorld implements AutoCloseable {
 
   private Kernel open() {
     if (!registeredUrls.isEmpty()) {
-      consensus.shareLog();
+      consensus = new InlineConsensus.OnSharedLog(MEMBER, consensus.log());
     }
     Guard guard = guards.get();
     Kernel opened =

@@ -87,7 +87,7 @@ public final class LocalNetwork {
 
     /** Delivers a request to join from a caller that has a valid certificate. */
     public CompletionStage<Bytes> receiveJoin(Bytes request) {
-      return Objects.requireNonNull(joinResponder).respond(_ -> true, request);
+      return Objects.requireNonNull(joinResponder).respond(_ -> true, false, request);
     }
 
     private static CompletionStage<Bytes> unreachable(String where) {

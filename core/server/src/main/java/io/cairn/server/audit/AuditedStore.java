@@ -7,6 +7,7 @@ import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.route.RouteResponse;
 import io.cairn.spi.store.AuthService;
+import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.ClusterService;
 import io.cairn.spi.store.KvService;
@@ -102,5 +103,15 @@ public final class AuditedStore implements StoreService {
   @Override
   public AuthService auth() {
     return auth;
+  }
+
+  @Override
+  public boolean isServing() {
+    return store.isServing();
+  }
+
+  @Override
+  public CompletionStage<Bytes> inspect(Caller caller, Bytes request) {
+    return store.inspect(caller, request);
   }
 }

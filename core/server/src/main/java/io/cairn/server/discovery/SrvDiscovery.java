@@ -85,9 +85,7 @@ final class SrvDiscovery {
           "cannot find local etcd member \"%s\" in SRV records: --initial-advertise-peer-urls=%s is none of %s"
               .formatted(name, String.join(",", configured.advertisedPeerUrls()), urls));
     }
-    // Older builds replace the default cluster token with the DNS domain, so do the same here. IDs
-    // are derived from the token, and all founders must compute the same IDs, whichever build they
-    // run.
+    // Ids are derived from the token, so this must not change between releases.
     String token = configured.token().equals(DEFAULT_TOKEN) ? dns.domain() : configured.token();
     return new InitialCluster(
         self, founders, configured.joins(), token, configured.advertisedPeerUrls());

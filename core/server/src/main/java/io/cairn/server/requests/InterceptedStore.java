@@ -8,6 +8,7 @@ import io.cairn.spi.auth.Requester;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.interceptor.Request;
 import io.cairn.spi.store.AuthService;
+import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.ClusterService;
 import io.cairn.spi.store.CompactRequest;
@@ -41,6 +42,7 @@ import java.util.function.Function;
 /** A store whose requests on keys, watches and leases pass through the interceptors (I6). */
 @ThreadSafe
 record InterceptedStore(
+    StoreService store,
     KvService kv,
     WatchService watch,
     LeaseService lease,
@@ -50,6 +52,7 @@ record InterceptedStore(
     implements StoreService {
   InterceptedStore(Kernel store, InterceptorChain chain) {
     this(
+        store,
         new Keys(store.kv(), chain),
         new Watches(store.watch(), chain),
         new LeaseCalls(store.lease(), chain),
@@ -181,5 +184,15 @@ record InterceptedStore(
     public CompletionStage<LeaseService.Leases> list(Caller caller) {
       return chain.read(caller, described(Request.Kind.LEASE_QUERY), () -> leases.list(caller));
     }
+  }
+
+  @Override
+  public boolean isServing() {
+    return store.isServing();
+  }
+
+  @Override
+  public CompletionStage<Bytes> inspect(Caller caller, Bytes request) {
+    return store.inspect(caller, request);
   }
 }

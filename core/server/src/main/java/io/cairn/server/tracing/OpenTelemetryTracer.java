@@ -132,10 +132,7 @@ public final class OpenTelemetryTracer implements RequestTracer, AutoCloseable {
             .setSpanKind(SpanKind.SERVER)
             .setParent(propagator.extract(Context.root(), headers, HEADERS))
             .setAttribute("rpc.system.name", "grpc")
-            .setAttribute("rpc.method", method)
-            // Queries for earlier releases use these names.
-            .setAttribute("rpc.system", "grpc")
-            .setAttribute("rpc.service", method.substring(0, method.indexOf('/'))));
+            .setAttribute("rpc.method", method));
   }
 
   @Override

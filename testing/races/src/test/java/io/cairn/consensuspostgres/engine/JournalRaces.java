@@ -57,7 +57,7 @@ final class JournalRaces {
     int proposalsMax = 2;
     var options =
         new ConsensusOptions(
-            1, 1, 1, 1, List.of(), 100, 1000, true, 7000, 100, proposalsMax, false, 0);
+            1, 1, 1, 1, List.of(), 100, 1000, true, 7000, 100, proposalsMax, 0, false, true);
     inbox[0] = new Inbox(options, () -> lane.execute(() -> inbox[0].drainTo(proposals, reads)));
     Executable propose =
         () -> inbox[0].offer(new PendingProposal(Entry.EMPTY, new IdleProposal(), 0), false);

@@ -5,7 +5,6 @@ import io.cairn.kernel.command.Command;
 import io.cairn.kernel.command.CommandCodec;
 import io.cairn.simulator.check.RaftDecisions;
 import io.cairn.simulator.parts.CoreInside;
-import io.cairn.simulator.parts.KnownLog;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.CommittedEntry;
 import io.cairn.spi.consensus.Configuration;
@@ -15,6 +14,8 @@ import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.consensus.ConsensusStatus;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.consensus.Proposal;
+import io.cairn.spi.consensus.QuorumConsensus;
+import io.cairn.spi.consensus.SharedLogConsensus;
 import io.cairn.spi.consensus.SnapshotSink;
 import io.cairn.spi.consensus.SnapshotSource;
 import io.cairn.spi.consensus.StateMachine;
@@ -32,7 +33,7 @@ import java.util.function.Supplier;
 
 /** Puts an observer between a consensus engine and the state machine. */
 @ThreadSafe
-final class ObservedConsensus implements Consensus {
+sealed class ObservedConsensus implements Consensus {
   private final Consensus consensus;
   private final SimulatedMember member;
   private final ClusterInvariants invariants;
@@ -44,12 +45,21 @@ final class ObservedConsensus implements Consensus {
   private long leadsIn;
   private long appliedTerm;
 
-  ObservedConsensus(Consensus consensus, SimulatedMember member, SimulatedCluster cluster) {
+  private ObservedConsensus(Consensus consensus, SimulatedMember member, SimulatedCluster cluster) {
     this.consensus = consensus;
     this.member = member;
     this.cluster = cluster;
     this.invariants = cluster.invariants();
     this.coverageCounters = cluster.reached();
+  }
+
+  /** Returns an observer that has the engine's abilities. */
+  static ObservedConsensus of(Consensus engine, SimulatedMember member, SimulatedCluster cluster) {
+    return switch (engine) {
+      case SharedLogConsensus shared -> new OnSharedLog(shared, member, cluster);
+      case QuorumConsensus quorum -> new InQuorum(quorum, member, cluster);
+      default -> new ObservedConsensus(engine, member, cluster);
+    };
   }
 
   @Override
@@ -149,17 +159,6 @@ final class ObservedConsensus implements Consensus {
   }
 
   @Override
-  public boolean needsMajority() {
-    return consensus.needsMajority();
-  }
-
-  @Override
-  public void distrustLeader(long term) {
-    cluster.consentCheck().distrusts(member.id(), term);
-    consensus.distrustLeader(term);
-  }
-
-  @Override
   public long vouchedTerm() {
     long term = consensus.vouchedTerm();
     boolean isLessor = status().leadership().self() && leadsIn == term && appliedTerm >= term;
@@ -168,31 +167,8 @@ final class ObservedConsensus implements Consensus {
   }
 
   @Override
-  public CompletionStage<Void> distrustSnapshot() {
-    return consensus.distrustSnapshot();
-  }
-
-  @Override
-  public long silentNanos(long other) {
-    return consensus.silentNanos(other);
-  }
-
-  @Override
-  public long branch() {
-    return consensus.branch();
-  }
-
-  /** An engine may also report this index through the deprecated {@link KnownLog#cutIndex}. */
-  @Override
-  @SuppressWarnings("deprecation")
   public long truncatedIndex() {
-    return Math.max(
-        consensus.truncatedIndex(), consensus instanceof KnownLog log ? log.cutIndex() : 0);
-  }
-
-  @Override
-  public void whenLogIsLost(Predicate<ConsensusException> takesOver) {
-    consensus.whenLogIsLost(takesOver);
+    return consensus.truncatedIndex();
   }
 
   @Override
@@ -208,6 +184,50 @@ final class ObservedConsensus implements Consensus {
   @Override
   public void stop() {
     consensus.stop();
+  }
+
+  private static final class InQuorum extends ObservedConsensus implements QuorumConsensus {
+    private final QuorumConsensus quorum;
+
+    InQuorum(QuorumConsensus quorum, SimulatedMember member, SimulatedCluster cluster) {
+      super(quorum, member, cluster);
+      this.quorum = quorum;
+    }
+
+    @Override
+    public void distrustLeader(long term) {
+      super.cluster.consentCheck().distrusts(super.member.id(), term);
+      quorum.distrustLeader(term);
+    }
+
+    @Override
+    public void whenLogIsLost(Predicate<ConsensusException> takesOver) {
+      quorum.whenLogIsLost(takesOver);
+    }
+  }
+
+  private static final class OnSharedLog extends ObservedConsensus implements SharedLogConsensus {
+    private final SharedLogConsensus shared;
+
+    OnSharedLog(SharedLogConsensus shared, SimulatedMember member, SimulatedCluster cluster) {
+      super(shared, member, cluster);
+      this.shared = shared;
+    }
+
+    @Override
+    public long silentNanos(long other) {
+      return shared.silentNanos(other);
+    }
+
+    @Override
+    public long branch() {
+      return shared.branch();
+    }
+
+    @Override
+    public CompletionStage<Void> distrustSnapshot() {
+      return shared.distrustSnapshot();
+    }
   }
 
   private final class ObservedMachine implements StateMachine {

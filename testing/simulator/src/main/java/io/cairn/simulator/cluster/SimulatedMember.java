@@ -9,6 +9,7 @@ import io.cairn.simulator.parts.CoreInside;
 import io.cairn.simulator.parts.KnownLog;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusStatus;
+import io.cairn.spi.consensus.SharedLogConsensus;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
@@ -173,7 +174,7 @@ public final class SimulatedMember {
 
   /** Whether the running consensus engine needs a majority of the members. */
   public boolean needsMajority() {
-    return Objects.requireNonNull(consensus).needsMajority();
+    return !(Objects.requireNonNull(consensus) instanceof SharedLogConsensus);
   }
 
   /**
@@ -377,9 +378,9 @@ public final class SimulatedMember {
       core.observe(log);
     }
     knownLog = engine instanceof KnownLog known ? List.of(known) : List.of();
-    hasOpenedSharedLog = !engine.needsMajority();
+    hasOpenedSharedLog = engine instanceof SharedLogConsensus;
     rebuild.begins(engine);
-    consensus = new ObservedConsensus(engine, this, cluster);
+    consensus = ObservedConsensus.of(engine, this, cluster);
     return consensus;
   }
 

@@ -5,6 +5,7 @@ import io.cairn.kernel.state.Tables;
 import io.cairn.member.StartResult;
 import io.cairn.simulator.environment.MemberStopped;
 import io.cairn.spi.consensus.Consensus;
+import io.cairn.spi.consensus.SharedLogConsensus;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.storage.Cursor;
@@ -153,7 +154,7 @@ final class SimulatedRebuild {
 
   /** Called when a process creates its consensus engine. */
   void begins(Consensus consensus) {
-    isPossible = consensus.fetchesSnapshots() || !consensus.needsMajority();
+    isPossible = consensus.fetchesSnapshots() || consensus instanceof SharedLogConsensus;
     hasFoundDamage = false;
   }
 

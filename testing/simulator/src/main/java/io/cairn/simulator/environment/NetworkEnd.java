@@ -514,7 +514,7 @@ public final class NetworkEnd extends PeerEndpoint implements MemberNetwork {
         other ->
             other.joinResponder == null || !other.runs()
                 ? new CompletableFuture<>()
-                : other.joinResponder.respond(this.url::equals, request));
+                : other.joinResponder.respond(this.url::equals, false, request));
   }
 
   /**

@@ -206,8 +206,9 @@ final class Machine implements SimulatedServer.Owner {
             site.knobs.requestMillis(),
             0,
             0,
+            0,
             false,
-            0);
+            true);
     LogOpening.begin(
         options,
         new WalOptions(RaftConsensus.DIRECTORY, site.knobs.segmentBytes(), 1),

@@ -6,9 +6,9 @@ import io.cairn.consensuspostgres.PostgresPlugin;
 import io.cairn.consensuspostgres.engine.JournalConsensus;
 import io.cairn.member.ConsensusSource;
 import io.cairn.simulator.postgres.SimulatedDatabase;
-import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusOptions;
 import io.cairn.spi.consensus.SeedableLogPlugin;
+import io.cairn.spi.consensus.SharedLogConsensus;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.plugin.PluginContext;
@@ -74,7 +74,7 @@ record SchemaPlugin(SimulatedDatabase schema, Rng rng) implements SeedableLogPlu
   }
 
   @Override
-  public Consensus create(PluginContext context, ConsensusOptions options) {
+  public SharedLogConsensus create(PluginContext context, ConsensusOptions options) {
     throw new UnsupportedOperationException("the source creates the engine");
   }
 

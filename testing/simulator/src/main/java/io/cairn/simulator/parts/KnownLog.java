@@ -11,14 +11,4 @@ import io.cairn.spi.environment.OnLane;
 public interface KnownLog {
   /** The directory of the log's files on the member's disk. Every call returns the same value. */
   String logDirectory();
-
-  /**
-   * The index just before the log's first entry.
-   *
-   * @deprecated {@link io.cairn.spi.consensus.Consensus#truncatedIndex} replaces it
-   */
-  @Deprecated
-  default long cutIndex() {
-    return 0;
-  }
 }

@@ -15,6 +15,7 @@ import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.consensus.ConsensusStatus;
 import io.cairn.spi.consensus.ForcibleConsensus;
 import io.cairn.spi.consensus.Proposal;
+import io.cairn.spi.consensus.QuorumConsensus;
 import io.cairn.spi.consensus.SnapshotSink;
 import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.environment.ThreadSafe;
@@ -29,7 +30,7 @@ import java.util.function.Supplier;
  * KnownLog} and {@code CoreInside}.
  */
 @ThreadSafe
-final class SimulatedRaft implements ForcibleConsensus, KnownLog, CoreInside {
+final class SimulatedRaft implements QuorumConsensus, ForcibleConsensus, KnownLog, CoreInside {
   /** The number of log segments that are kept for followers. */
   private static final long SEGMENTS_FOR_OTHERS = 2;
 

@@ -83,7 +83,6 @@ public final class SimulatedPostgres implements ConsensusFixture {
         options.requestTimeoutMillis(),
         options.waitingBytesMax(),
         options.waitingProposalsMax(),
-        options.leaderLeaseReads(),
         options.snapshotBytesPerSecondMax(),
         options.forceNewCluster(),
         options.initialElectionTickAdvance());

@@ -4,6 +4,7 @@ package io.cairn.simulator.migration;
 import static io.cairn.spi.store.Caller.LOCAL;
 
 import io.cairn.kernel.request.StoreFutures;
+import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
@@ -200,6 +201,11 @@ final class SimulatedClient {
           server.life().enter(task);
         }
       });
+    }
+
+    @Override
+    public CompletionStage<List<Bytes>> readAgain() {
+      return CompletableFuture.failedStage(new StoreException(new Reason.Stopped()));
     }
   }
 }

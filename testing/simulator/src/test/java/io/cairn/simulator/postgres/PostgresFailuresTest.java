@@ -155,7 +155,7 @@ final class PostgresFailuresTest implements SharedSurroundings {
     Consensus engine =
         fixture.member(
             new ConsensusOptions(
-                7, id, id, 1, founders, 100, 1_000, true, 5_000, 1 << 20, 100, false, 0),
+                7, id, id, 1, founders, 100, 1_000, true, 5_000, 1 << 20, 100, 0, false, true),
             new Surroundings(
                 disk,
                 time,
@@ -272,5 +272,26 @@ final class PostgresFailuresTest implements SharedSurroundings {
     public void makeDurable() {
       durable = applied;
     }
+
+    @Override
+    public void committed(long index, Bytes payload) {}
+
+    @Override
+    public void beginMakingDurable() {
+      makeDurable();
+    }
+
+    @Override
+    public long revision() {
+      return 0;
+    }
+
+    @Override
+    public boolean appliesBeforeLogged() {
+      return false;
+    }
+
+    @Override
+    public void logged(long index) {}
   }
 }
