@@ -40,6 +40,10 @@ final class SqlErrors {
             ? "; use a host name of the server's certificate in --postgres-url, or"
                 + " sslmode=verify-ca"
             : "")
+        + (text.contains("not allowed by requireAuth")
+            ? "; check require_auth in --postgres-url. To send the password as clear text, set"
+                + " sslmode"
+            : "")
         + advice(Objects.requireNonNullElse(error.getSQLState(), ""));
   }
 

@@ -89,7 +89,10 @@ public final class TlsSockets extends WrappedFactory {
     addDefault.accept("sslkey", "postgresql.pk8"); // This is the driver's default.
     addDefault.accept("sslkey", "postgresql.key");
     // libpq's default, 'prefer', gives the password to whoever responds at the address.
-    if (!parameters.containsKey("sslmode") && !address.isLoopbackAddress()) {
+    if (!parameters.containsKey("sslmode") && address.isLoopbackAddress()) {
+      // Any local user can listen on the port of a server that is down.
+      parameters.putIfAbsent("requireAuth", "!password");
+    } else if (!parameters.containsKey("sslmode")) {
       parameters.setProperty("sslmode", "verify-full");
       if (!parameters.containsKey("sslfactory") && !parameters.containsKey("sslcrl")) {
         parameters.putIfAbsent("sslrootcert", SYSTEM);

@@ -32,5 +32,6 @@ final class TlsSocketsTest {
 
     assertThat(parameters.getProperty("sslmode")).isEqualTo(mode);
     assertThat(parameters.getProperty("sslrootcert")).isEqualTo(root);
+    assertThat(parameters.getProperty("requireAuth")).isEqualTo(mode == null ? "!password" : null);
   }
 }
