@@ -127,7 +127,7 @@ public final class PostgresServer implements AutoCloseable {
   }
 
   /** Returns a dump of a schema of the database {@code store}, as an SQL script. */
-  String dump(String schema, String... options) throws Exception {
+  public String dump(String schema, String... options) throws Exception {
     List<String> command =
         command(
             program("pg_dump"), "-n", schema, "-d", "postgresql://admin@" + address() + "/store");

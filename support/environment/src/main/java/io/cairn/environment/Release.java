@@ -18,17 +18,12 @@ import java.util.Optional;
 public record Release(String name, String commit) {
   /** The release of this build. */
   public static Release current() {
-    return listAll().getLast();
+    return listBoth().getLast();
   }
 
-  /** All releases, oldest first. */
-  public static List<Release> listAll() {
-    return read("releases.txt")
-        .lines()
-        .filter(line -> !line.isBlank() && !line.startsWith("#"))
-        .map(line -> line.split(" ", 2))
-        .map(words -> new Release(words[0], words.length > 1 ? words[1] : ""))
-        .toList();
+  /** The release from which a running cluster can be upgraded to this build. */
+  public static Release previous() {
+    return listBoth().getFirst();
   }
 
   /** The commit from which a numbered release was built, or {@code unknown} in a plain build. */
@@ -43,6 +38,15 @@ public record Release(String name, String commit) {
   public static Optional<String> findDistribution() {
     String file = "distribution.txt";
     return Optional.ofNullable(Release.class.getResource(file)).map(_ -> read(file).strip());
+  }
+
+  private static List<Release> listBoth() {
+    return read("releases.txt")
+        .lines()
+        .filter(line -> !line.isBlank() && !line.startsWith("#"))
+        .map(line -> line.split(" ", 2))
+        .map(words -> new Release(words[0], words.length > 1 ? words[1] : ""))
+        .toList();
   }
 
   private static String read(String file) {

@@ -95,12 +95,12 @@ public final class GrpcClient implements AutoCloseable {
   }
 
   /** Returns a client on the same connection that is logged in as {@code user}. */
-  GrpcClient login(String user, String password) {
+  public GrpcClient login(String user, String password) {
     var request = AuthenticateRequest.newBuilder().setName(user).setPassword(password).build();
     return as(auth().authenticate(request).getToken());
   }
 
-  AuthGrpc.AuthBlockingStub auth() {
+  public AuthGrpc.AuthBlockingStub auth() {
     return AuthGrpc.newBlockingStub(channel).withDeadlineAfter(SECONDS_MAX, TimeUnit.SECONDS);
   }
 

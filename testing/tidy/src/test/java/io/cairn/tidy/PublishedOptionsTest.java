@@ -101,7 +101,7 @@ final class PublishedOptionsTest {
 
   /** The manual's section for an upgrade from the last release. */
   private String notes() {
-    String heading = "\n### From " + Release.listAll().reversed().get(1).name() + "\n";
+    String heading = "\n### From " + Release.previous().name() + "\n";
     String page = SourceTree.read(root.resolve("docs/operate/upgrade.md"));
     assertThat(page).contains(heading);
     int start = page.indexOf(heading);

@@ -27,21 +27,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Follows {@code docs/operate/upgrade.md} with members of this build and of an earlier release. The
- * gate takes the latest release. The soak adds the others from R3, the last without features.
+ * Follows {@code docs/operate/upgrade.md} with members of this build and of the previous release.
  */
 final class UpgradeIT {
   private static final Path CURRENT = ServerProcess.launcher();
@@ -56,7 +51,7 @@ final class UpgradeIT {
   @BeforeEach
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void buildThePreviousRelease() throws Exception {
-    previous = PreviousRelease.latest().launcher();
+    previous = PreviousRelease.launcher();
   }
 
   @ParameterizedTest
@@ -68,50 +63,15 @@ final class UpgradeIT {
       }
     } else {
       try (PostgresServer database = PostgresServer.start();
-          Cluster cluster = prepare("upgrade-postgres", 2, database)) {
+          Cluster cluster =
+              Cluster.prepare(
+                  "upgrade-postgres",
+                  2,
+                  folder,
+                  PostgresClusterIT.flags(database, database.address()))) {
         rollUnderLoad(cluster);
       }
     }
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "R3, raft",
-    "R3, postgres",
-    "R4, raft",
-    "R4, postgres",
-    "R5, raft",
-    "R5, postgres",
-    "R6, raft",
-    "R6, postgres"
-  })
-  @Tag("soak")
-  void clusterOfAnOlderReleaseRollsForwardAndBackUnderLoad(String release, String consensus)
-      throws Exception {
-    previous = new PreviousRelease(release).launcher();
-    clusterRollsForwardAndBackUnderLoad(consensus);
-  }
-
-  @Test
-  @Tag("soak")
-  void previousReleaseJoinsARaftClusterThatHasUsedAFeature() throws Exception {
-    try (Cluster cluster = Cluster.prepare("late-raft", 1, folder)) {
-      joinLate(cluster, () -> cluster.add(true));
-    }
-  }
-
-  @Test
-  @Tag("soak")
-  void previousReleaseJoinsAPostgresClusterThatHasUsedAFeature() throws Exception {
-    try (PostgresServer database = PostgresServer.start();
-        Cluster cluster = prepare("late-postgres", 1, database)) {
-      joinLate(cluster, cluster::prepareMember);
-    }
-  }
-
-  private Cluster prepare(String label, int members, PostgresServer database) throws IOException {
-    return Cluster.prepare(
-        label, members, folder, PostgresClusterIT.flags(database, database.address()));
   }
 
   private void rollUnderLoad(Cluster cluster) throws Exception {
@@ -128,7 +88,7 @@ final class UpgradeIT {
             .client()
             .lease()
             .leaseGrant(LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(3600).build());
-    var _ = post(first, "auth/role/add", "{'name':'kept'}", "");
+    var _ = post(first, "auth/role/add", "{'name':'kept'}");
     Ledger ledger = new Ledger();
     History history;
 
@@ -185,49 +145,10 @@ final class UpgradeIT {
       var hash = HashKVRequest.newBuilder().setRevision(revision).build();
       assertThat(member.client().maintenance().hashKV(hash).getHash())
           .isEqualTo(original.client().maintenance().hashKV(hash).getHash());
-      assertThat(post(member, "lease/leases", "{}", "").get("leases"))
+      assertThat(post(member, "lease/leases", "{}").get("leases"))
           .hasToString("[{\"ID\":\"" + LEASE + "\"}]");
-      assertThat(post(member, "auth/role/list", "{}", "").get("roles")).hasToString("[\"kept\"]");
+      assertThat(post(member, "auth/role/list", "{}").get("roles")).hasToString("[\"kept\"]");
     }
-  }
-
-  /** A plugin's login is the one command with a feature that a client can cause at will. */
-  private void joinLate(Cluster cluster, Callable<ClusterMember> addition) throws Exception {
-    previous = new PreviousRelease("R3").launcher();
-    ClusterMember founder = cluster.members().getFirst();
-    founder.flags(GuestLogin.install(folder.resolve("plugins")));
-    founder.start();
-    var _ = post(founder, "auth/user/add", "{'name':'root','password':'secret'}", "");
-    var _ = post(founder, "auth/user/grant", "{'user':'root','role':'root'}", "");
-    assertGuestTokenIsShared(founder, founder);
-    ClusterMember late = addition.call();
-
-    late.program(previous);
-    late.launch();
-    ServerProcess.Ended refused = late.process().awaitEnd(Cluster.PATIENCE.toSeconds());
-    assertThat(refused.exitCode()).isNotZero();
-    assertThat(refused.lines()).anyMatch(line -> line.contains("cannot be applied"));
-
-    replace(late, CURRENT);
-    if (late.isLearner()) {
-      cluster.promote(late);
-    }
-    assertGuestTokenIsShared(founder, late);
-    downgrade(cluster, DowngradeAction.ENABLE);
-    replace(late, previous);
-    assertGuestTokenIsShared(founder, late);
-    downgrade(cluster, DowngradeAction.CANCEL);
-    assertGuestTokenIsShared(founder, late);
-  }
-
-  private static void assertGuestTokenIsShared(ClusterMember issuer, ClusterMember other)
-      throws Exception {
-    var _ = post(issuer, "auth/enable", "{}", "");
-    JsonObject login = post(issuer, "auth/authenticate", "{'name':'guest','password':'any'}", "");
-    // A query makes the member apply all earlier entries.
-    var _ = post(other, "auth/status", "{}", login.get("token").getAsString());
-    var _ = post(other, "auth/disable", "{}", login.get("token").getAsString());
-    assertThat(post(issuer, "auth/status", "{}", "").has("enabled")).isFalse();
   }
 
   private static void replace(ClusterMember member, Path launcher) throws Exception {
@@ -283,14 +204,11 @@ final class UpgradeIT {
   }
 
   /** Calls the JSON gateway, and requires success. */
-  private static JsonObject post(ClusterMember member, String method, String json, String token)
+  private static JsonObject post(ClusterMember member, String method, String json)
       throws Exception {
     var request =
         HttpRequest.newBuilder(URI.create(member.endpoint() + "/v3/" + method))
             .POST(HttpRequest.BodyPublishers.ofString(json.replace('\'', '"')));
-    if (!token.isEmpty()) {
-      request.header("Authorization", token);
-    }
     try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
       HttpResponse<String> response =
           http.send(request.build(), HttpResponse.BodyHandlers.ofString());

@@ -34,7 +34,6 @@ final class PeerPortIT {
   private static final long UNLISTED_ID = 7;
   private static final Path CURRENT = ServerProcess.launcher();
 
-  private final PreviousRelease release = new PreviousRelease("R8");
   private final AtomicBoolean isDone = new AtomicBoolean();
 
   @TempDir Path directory;
@@ -43,7 +42,7 @@ final class PeerPortIT {
   @BeforeEach
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void buildTheRelease() throws Exception {
-    released = release.launcher();
+    released = PreviousRelease.launcher();
   }
 
   @Test

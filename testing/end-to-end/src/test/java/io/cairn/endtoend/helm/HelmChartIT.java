@@ -174,7 +174,7 @@ final class HelmChartIT {
   @ParameterizedTest
   @ValueSource(strings = {"plain", "raft", "postgres", "operators", "issuer"})
   void upgradeFromTheLatestReleaseChangesNoObject(String variant) throws Exception {
-    Path chart = PreviousRelease.latest().sources().resolve("distribution/helm/cairn");
+    Path chart = PreviousRelease.sources().resolve("distribution/helm/cairn");
     String values = "--values=" + chart.resolve("ci/" + variant + "-values.yaml");
     String release = "former-" + variant;
     // A release may bring new alerts and panels. Another test has the variant's own port.

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.endtoend.frozen;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cairn.consensuspostgres.jdbc.PostgresServer;
+import io.cairn.endtoend.Concurrent;
+import io.cairn.endtoend.GrpcClient;
+import io.cairn.endtoend.ServerProcess;
+import io.cairn.environment.Release;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** This build shows the stores of each release as that release did, and goes on writing to them. */
+@Concurrent
+final class FrozenDataIT {
+  @TempDir Path directory;
+
+  static List<FrozenRelease> releases() throws IOException {
+    return FrozenRelease.listAll();
+  }
+
+  @Test
+  void previousReleaseIsFrozen() throws IOException {
+    assertThat(releases()).contains(new FrozenRelease(Release.previous().name()));
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void killedClusterRecoversAndContinuesItsArchive(FrozenRelease release) throws Exception {
+    try (Site site = new Site(ServerProcess.launcher(), directory)) {
+      assertThat(release.openCluster(site)).isEqualTo(Files.readAllLines(release.report("raft")));
+
+      site.awaitArchived(assertWritable(site));
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void archiveIsRestored(FrozenRelease release) throws Exception {
+    try (Site site = new Site(ServerProcess.launcher(), directory)) {
+      assertThat(release.openArchive(site))
+          .isEqualTo(Files.readAllLines(release.report("archive")));
+
+      assertWritable(site);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void schemaServesMembersWithAndWithoutADirectory(FrozenRelease release) throws Exception {
+    try (PostgresServer database = PostgresServer.start();
+        Site site = new Site(ServerProcess.launcher(), directory)) {
+      assertThat(release.openSchema(site, database))
+          .isEqualTo(Files.readAllLines(release.report("postgres")));
+
+      assertWritable(site);
+    }
+  }
+
+  /** Writes as a user whose password, role and lease are frozen, and returns the revision. */
+  private static long assertWritable(Site site) {
+    GrpcClient app = site.client(1).login("app", Workload.PASSWORD);
+    long before = site.revision();
+
+    long revision = Workload.put(app, "app/new", Workload.LEASE);
+
+    assertThat(revision).isEqualTo(before + 1);
+    assertThatThrownBy(() -> Workload.put(app, "other", 0))
+        .hasMessageContaining("permission denied");
+    return revision;
+  }
+}

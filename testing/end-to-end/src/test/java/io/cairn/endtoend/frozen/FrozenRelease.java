@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.endtoend.frozen;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.consensuspostgres.jdbc.PostgresServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The stores {@code raft}, {@code archive} and {@code postgres} of one release. Each is a tarball,
+ * and a text file with the {@link Report} that the release gave when it opened that tarball itself.
+ * These files must never be written again.
+ */
+record FrozenRelease(String name) {
+  static final String DUMP = "schema.sql";
+
+  private static final Path FILES = Path.of("src/test/resources/frozen");
+
+  static List<FrozenRelease> listAll() throws IOException {
+    try (Stream<Path> releases = Files.list(FILES)) {
+      return releases
+          .map(each -> each.getFileName().toString())
+          .sorted()
+          .map(FrozenRelease::new)
+          .toList();
+    }
+  }
+
+  Path directory() {
+    return FILES.resolve(name);
+  }
+
+  Path report(String store) {
+    return directory().resolve(store + ".txt");
+  }
+
+  /** Starts the three members beside their archive, and returns their report. */
+  List<String> openCluster(Site site) throws Exception {
+    tar("-xo", "raft", site);
+    tar("-xo", "archive", site);
+    site.start(site.archiveFlags(), 1, 2, 3);
+    return commonReport(site, 2, 3);
+  }
+
+  /** Restores the archive to a new cluster, and returns the report of its content. */
+  List<String> openArchive(Site site) throws Exception {
+    tar("-xo", "archive", site);
+    site.restore();
+    site.start(List.of(), 1);
+    return Report.ofContent(site.root(1));
+  }
+
+  /** Starts one member with its directory and one without, and returns their report. */
+  List<String> openSchema(Site site, PostgresServer database) throws Exception {
+    tar("-xo", "postgres", site);
+    database.load(Files.readString(site.directory().resolve(DUMP)));
+    site.start(Site.postgresFlags(database), 1, 2);
+    // A member without a directory draws a new id at each run.
+    return commonReport(site, 2).stream().filter(line -> !line.contains("name: \"m2\"")).toList();
+  }
+
+  void pack(String store, Site site, String... files) throws Exception {
+    tar("-cS", store, site, files);
+  }
+
+  private static List<String> commonReport(Site site, int... others) throws Exception {
+    List<String> first = Report.of(site.root(1));
+    for (int number : others) {
+      assertThat(Report.of(site.root(number))).as("member %d", number).isEqualTo(first);
+    }
+    return first;
+  }
+
+  private void tar(String mode, String store, Site site, String... files) throws Exception {
+    Path tarball = directory().resolve(store + ".tar.xz");
+    String[] tar = {
+      "tar", mode, "-I", "xz -2", "-f", tarball.toString(), "-C", site.directory().toString()
+    };
+    Site.run(Stream.of(tar, files).flatMap(Stream::of).toList());
+  }
+}
