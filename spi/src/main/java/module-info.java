@@ -17,6 +17,7 @@ module io.cairn.spi {
   exports io.cairn.spi.decorator;
   exports io.cairn.spi.environment;
   exports io.cairn.spi.interceptor;
+  exports io.cairn.spi.internal;
   exports io.cairn.spi.memory;
   exports io.cairn.spi.metrics;
   exports io.cairn.spi.network;

@@ -33,6 +33,6 @@ public final class LmdbBackend implements StorageBackend {
   @Override
   public StorageEngine open(StorageOptions options) {
     LmdbLibrary.load(options.nativeDirectory());
-    return LmdbEngine.open(options, LmdbEnvironment.MAP_BYTES_WANTED, PackingGuard.VIEW_TIMEOUT);
+    return LmdbEngine.open(options, LmdbEnvironment.MAP_BYTES_WANTED);
   }
 }

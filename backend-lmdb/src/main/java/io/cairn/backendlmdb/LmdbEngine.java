@@ -2,6 +2,7 @@
 package io.cairn.backendlmdb;
 
 import io.cairn.spi.environment.InvariantViolation;
+import io.cairn.spi.internal.PackingGuard;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.EngineLifecycle;
 import io.cairn.spi.storage.Mutation;
@@ -13,7 +14,6 @@ import io.cairn.spi.storage.Table;
 import io.cairn.spi.store.Bytes;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.LmdbNativeException;
@@ -30,21 +30,21 @@ final class LmdbEngine implements StorageEngine {
   private final EngineLifecycle lifecycle;
   private final PackingGuard guard;
 
-  private LmdbEngine(LmdbEnvironment environment, Duration viewTimeout) {
+  private LmdbEngine(LmdbEnvironment environment) {
     this.environment = environment;
     this.lifecycle = new EngineLifecycle(environment::close);
-    this.guard = new PackingGuard(environment.directory(), viewTimeout);
+    this.guard = new PackingGuard(environment.directory(), System::nanoTime);
   }
 
-  static LmdbEngine open(StorageOptions options, long mapBytesWanted, Duration viewTimeout) {
+  static LmdbEngine open(StorageOptions options, long mapBytesWanted) {
     return new LmdbEngine(
-        LmdbEnvironment.open(options.directory(), options.tables(), mapBytesWanted), viewTimeout);
+        LmdbEnvironment.open(options.directory(), options.tables(), mapBytesWanted));
   }
 
   @Override
   public StorageView view() {
     StorageView view = lifecycle.view(() -> new LmdbView(this));
-    guard.views.add(view);
+    guard.opened(view);
     return view;
   }
 
@@ -145,7 +145,7 @@ final class LmdbEngine implements StorageEngine {
   }
 
   void closed(StorageView view) {
-    guard.views.remove(view);
+    guard.released(view);
     lifecycle.unpin();
   }
 }

@@ -66,8 +66,7 @@ final class LmdbEngineTest {
   void fullMapFailsOnlyTheCommitThatDoesNotFit() throws IOException {
     Path directory = Files.createDirectory(temporary.resolve("full"));
     int committed = 0;
-    try (StorageEngine engine =
-            LmdbEngine.open(options(directory), 1 << 20, PackingGuard.VIEW_TIMEOUT);
+    try (StorageEngine engine = LmdbEngine.open(options(directory), 1 << 20);
         StorageView before = engine.view()) {
       StorageException failure = null;
       while (failure == null) {

@@ -33,6 +33,6 @@ public final class SqliteBackend implements StorageBackend {
   @Override
   public StorageEngine open(StorageOptions options) {
     SqliteLibrary.load(options.nativeDirectory());
-    return SqliteEngine.open(options, PackingGuard.VIEW_TIMEOUT);
+    return SqliteEngine.open(options);
   }
 }

@@ -2,6 +2,7 @@
 package io.cairn.backendsqlite;
 
 import io.cairn.spi.environment.InvariantViolation;
+import io.cairn.spi.internal.PackingGuard;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.EngineLifecycle;
 import io.cairn.spi.storage.Mutation;
@@ -14,7 +15,6 @@ import io.cairn.spi.store.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -45,21 +45,17 @@ final class SqliteEngine implements StorageEngine {
   private long barriers;
 
   private SqliteEngine(
-      SqliteFile file,
-      List<Table> tables,
-      Session writing,
-      Checkpoints checkpoints,
-      Duration viewTimeout) {
+      SqliteFile file, List<Table> tables, Session writing, Checkpoints checkpoints) {
     this.file = file;
     this.tables = tables;
     this.writing = writing;
     this.checkpoints = checkpoints;
     writer = new SqliteWriter(writing);
     readers = new Readers(file);
-    guard = new PackingGuard(file.directory(), viewTimeout);
+    guard = new PackingGuard(file.directory(), System::nanoTime);
   }
 
-  static SqliteEngine open(StorageOptions options, Duration viewTimeout) {
+  static SqliteEngine open(StorageOptions options) {
     SqliteFile file = SqliteFile.lock(options.directory(), options.memoryBytesMax());
     Session writing = null;
     boolean complete = false;
@@ -67,7 +63,7 @@ final class SqliteEngine implements StorageEngine {
       writing = file.openWriter(options.tables());
       Checkpoints checkpoints = new Checkpoints(file.openCheckpointer(), options.directory());
       complete = true;
-      return new SqliteEngine(file, options.tables(), writing, checkpoints, viewTimeout);
+      return new SqliteEngine(file, options.tables(), writing, checkpoints);
     } catch (SQLException e) {
       throw SqliteFailures.of("open the store", options.directory(), e);
     } catch (IOException e) {
@@ -93,7 +89,7 @@ final class SqliteEngine implements StorageEngine {
   public StorageView view() {
     try {
       StorageView view = lifecycle.view(() -> new SqliteView(this));
-      guard.views.add(view);
+      guard.opened(view);
       return view;
     } catch (SQLException e) {
       throw SqliteFailures.of("open a view", directory(), e);
@@ -304,7 +300,7 @@ final class SqliteEngine implements StorageEngine {
   }
 
   void closed(StorageView view) {
-    guard.views.remove(view);
+    guard.released(view);
     lifecycle.unpin();
   }
 

@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.backendsqlite;
+package io.cairn.plugintests;
 
-import static io.cairn.backendsqlite.PackingGuard.GROWTH_BYTES;
-import static io.cairn.backendsqlite.PackingGuard.RESERVE_BYTES;
+import static io.cairn.spi.internal.PackingGuard.GROWTH_BYTES;
+import static io.cairn.spi.internal.PackingGuard.RESERVE_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cairn.backendlmdb.LmdbBackend;
+import io.cairn.backendsqlite.SqliteBackend;
+import io.cairn.spi.internal.PackingGuard;
 import io.cairn.spi.storage.Mutation;
+import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageOptions;
@@ -14,15 +18,17 @@ import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.storage.Table;
 import io.cairn.spi.store.Bytes;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("slow")
 final class PackingGuardTest {
@@ -30,12 +36,19 @@ final class PackingGuardTest {
   private static final int ROWS = 48_000;
   private static final Bytes VALUE = Bytes.of(new byte[900]);
 
+  static final List<StorageBackend> BACKENDS = List.of(new LmdbBackend(), new SqliteBackend());
+
   @TempDir Path directory;
   @TempDir Path natives;
 
+  static Stream<Arguments> backendsAndStops() {
+    return BACKENDS.stream()
+        .flatMap(backend -> Stream.of(Arguments.of(backend, false), Arguments.of(backend, true)));
+  }
+
   @Test
   void stepNeedsTheReserve() {
-    PackingGuard guard = new PackingGuard(directory, Duration.ZERO);
+    PackingGuard guard = new PackingGuard(directory, System::nanoTime);
 
     assertThat(guard.admitsStep(0, RESERVE_BYTES)).isTrue();
     assertThatThrownBy(() -> guard.admitsStep(0, RESERVE_BYTES - 1))
@@ -43,9 +56,10 @@ final class PackingGuardTest {
         .hasMessageContainingAll(directory.toString(), "31 MiB");
   }
 
-  @Test
-  void oldViewStopsPackingBeforeTheFilesGrowMuch() {
-    try (StorageEngine engine = thinned(Duration.ZERO)) {
+  @ParameterizedTest
+  @FieldSource("BACKENDS")
+  void oldViewStopsPackingBeforeTheFilesGrowMuch(StorageBackend backend) {
+    try (StorageEngine engine = thinned(backend)) {
       long sparse = engine.size().inUseBytes();
       long before = engine.size().allocatedBytes();
 
@@ -63,9 +77,10 @@ final class PackingGuardTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void packingWaitsUntilTheViewIsClosedOrTheMemberStops(boolean stops) throws Exception {
-    try (StorageEngine engine = thinned(Duration.ofMinutes(5))) {
+  @MethodSource("backendsAndStops")
+  void packingWaitsUntilTheViewIsClosedOrTheMemberStops(StorageBackend backend, boolean stops)
+      throws Exception {
+    try (StorageEngine engine = thinned(backend)) {
       long sparse = engine.size().inUseBytes();
       FutureTask<Void> reclaim = new FutureTask<>(engine::reclaim, null);
 
@@ -86,9 +101,9 @@ final class PackingGuardTest {
   }
 
   /** Returns an engine whose pages are three quarters full, and that has few free pages. */
-  private StorageEngine thinned(Duration timeout) {
+  private StorageEngine thinned(StorageBackend backend) {
     StorageOptions options = new StorageOptions(directory, List.of(TABLE), 16 << 20, natives);
-    StorageEngine engine = new SqliteBackend().open(options);
+    StorageEngine engine = backend.open(options);
     engine.commit(
         IntStream.range(0, ROWS)
             .<Mutation>mapToObj(i -> new Mutation.Put(TABLE, key(i), VALUE))
@@ -102,7 +117,7 @@ final class PackingGuardTest {
     }
     engine.barrier();
     engine.close();
-    return SqliteEngine.open(options, timeout);
+    return backend.open(options);
   }
 
   private static Bytes key(int number) {
