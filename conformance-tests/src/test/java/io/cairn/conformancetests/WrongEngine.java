@@ -20,9 +20,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +38,6 @@ final class WrongEngine implements ForwardingEngine {
   private final Set<String> known;
   private final Set<Place> deleted = new HashSet<>();
   private final Deque<WrongView> views = new ArrayDeque<>();
-  private final Queue<WrongView> everOpened = new ConcurrentLinkedQueue<>();
   private volatile @Nullable StorageView last;
   private volatile boolean closed;
   private boolean unwritten;
@@ -79,9 +76,6 @@ final class WrongEngine implements ForwardingEngine {
       return kept;
     }
     WrongView view = new WrongView(engine, flaw);
-    if (flaw == Flaw.S11_CLOSED_VIEWS_ARE_KEPT) {
-      everOpened.add(view);
-    }
     if (flaw == Flaw.S2_OLD_VIEWS_MOVE_ON) {
       synchronized (views) {
         views.removeIf(WrongView::closed);
@@ -100,8 +94,6 @@ final class WrongEngine implements ForwardingEngine {
         && !Thread.currentThread().equals(opener)) {
       throw new IllegalStateException("not the thread that opened the engine");
     }
-    // As an engine does that saves the old values for its open views.
-    var _ = everOpened.stream().filter(view -> !view.closed()).toList();
     try {
       engine.commit(changedOrBroken(batch));
     } catch (StorageException.Refused e) {
