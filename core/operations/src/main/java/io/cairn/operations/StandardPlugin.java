@@ -2,7 +2,12 @@
 package io.cairn.operations;
 
 import io.cairn.spi.plugin.PluginDescriptor.Kind;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -10,106 +15,19 @@ import java.util.Optional;
  *
  * @param artifact its Maven artifact in the group {@code io.cairn}
  * @param module the class of its Dagger module
- * @param options a regular expression that matches the names of its options
+ * @param options the names of its options
  */
 public record StandardPlugin(
-    String name, Kind kind, String artifact, String module, String options) {
-  /** The plugins of the default distribution, sorted by name. */
-  public static final List<StandardPlugin> ALL =
-      List.of(
-          new StandardPlugin(
-              "drop-ins",
-              Kind.EXTENSION,
-              "cairn-server",
-              "io.cairn.distribution.DropInModule",
-              "plugins-dir"),
-          new StandardPlugin(
-              "grpc", Kind.TRANSPORT, "cairn-api-grpc", "io.cairn.apigrpc.GrpcTransportModule", ""),
-          new StandardPlugin(
-              "grpc-java",
-              Kind.TRANSPORT,
-              "cairn-api-grpc",
-              "io.cairn.apigrpc.GrpcJavaTransportModule",
-              ""),
-          new StandardPlugin(
-              "http",
-              Kind.EXTENSION,
-              "cairn-api-http",
-              "io.cairn.apihttp.HttpApiModule",
-              "listen-(client-http|metrics)-urls|enable-(grpc-gateway|console)|cors|host-whitelist"),
-          new StandardPlugin(
-              "lmdb",
-              Kind.STORAGE,
-              "cairn-backend-lmdb",
-              "io.cairn.backendlmdb.LmdbBackendModule",
-              ""),
-          new StandardPlugin(
-              "memory",
-              Kind.STORAGE,
-              "cairn-backend-memory",
-              "io.cairn.backendmemory.MemoryBackendModule",
-              ""),
-          new StandardPlugin(
-              "peer-grpc",
-              Kind.NETWORK,
-              "cairn-network-grpc",
-              "io.cairn.networkgrpc.GrpcPeerNetworkModule",
-              ""),
-          new StandardPlugin(
-              "postgres",
-              Kind.CONSENSUS,
-              "cairn-consensus-postgres",
-              "io.cairn.consensuspostgres.PostgresConsensusModule",
-              "postgres-.+"),
-          new StandardPlugin(
-              "raft",
-              Kind.CONSENSUS,
-              "cairn-consensus-raft",
-              "io.cairn.consensusraft.runtime.RaftConsensusModule",
-              ""),
-          new StandardPlugin(
-              "rate-limit",
-              Kind.INTERCEPTOR,
-              "cairn-interceptor-rate-limit",
-              "io.cairn.interceptorratelimit.RateLimitModule",
-              "rate-limit.*"),
-          new StandardPlugin(
-              "rbac",
-              Kind.AUTH,
-              "cairn-auth-rbac",
-              "io.cairn.authrbac.RbacModule",
-              "(auth|oidc)-.+|bcrypt-cost"),
-          new StandardPlugin(
-              "rocksdb",
-              Kind.STORAGE,
-              "cairn-backend-rocksdb",
-              "io.cairn.backendrocksdb.RocksDbBackendModule",
-              ""),
-          new StandardPlugin(
-              "s3",
-              Kind.ARCHIVE,
-              "cairn-archive-s3",
-              "io.cairn.archives3.S3ArchiveModule",
-              "archive-s3-.+"),
-          new StandardPlugin(
-              "sqlite",
-              Kind.STORAGE,
-              "cairn-backend-sqlite",
-              "io.cairn.backendsqlite.SqliteBackendModule",
-              ""),
-          new StandardPlugin(
-              "tls",
-              Kind.TLS,
-              "cairn-tls",
-              "io.cairn.tls.TlsModule",
-              "(peer-)?(client-)?(cert|crl|key|trusted-ca)-.+|(peer-)?auto-tls|tls-.+|cipher-suites"
-                  + "|peer-skip-client-san-verification|self-signed-cert-validity"));
+    String name, Kind kind, String artifact, String module, List<String> options) {
+  /** A test of the default distribution generates this resource, with one line for each plugin. */
+  private static final String CATALOGUE = "standard-plugins.txt";
 
-  /** Returns the plugin to which an option of this name would belong. */
+  /** The plugins of the default distribution, sorted by name. */
+  public static final List<StandardPlugin> ALL = read();
+
+  /** Returns the plugin that declares an option. */
   public static Optional<StandardPlugin> findOwner(String option) {
-    return ALL.stream()
-        .filter(each -> !option.isEmpty() && option.matches(each.options))
-        .findFirst();
+    return ALL.stream().filter(each -> each.options.contains(option)).findFirst();
   }
 
   public static Optional<StandardPlugin> find(String name) {
@@ -123,5 +41,27 @@ public record StandardPlugin(
   /** The name of its Dagger module, without the package. */
   public String moduleName() {
     return module.substring(module.lastIndexOf('.') + 1);
+  }
+
+  private static List<StandardPlugin> read() {
+    try (InputStream in =
+        Objects.requireNonNull(StandardPlugin.class.getResourceAsStream(CATALOGUE))) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+          .lines()
+          .map(StandardPlugin::parse)
+          .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static StandardPlugin parse(String line) {
+    List<String> words = List.of(line.split(" ", -1));
+    return new StandardPlugin(
+        words.get(0),
+        Kind.valueOf(words.get(1)),
+        words.get(2),
+        words.get(3),
+        words.subList(4, words.size()));
   }
 }
