@@ -3,6 +3,7 @@ package io.cairn.spi.secret;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -51,8 +52,8 @@ public final class SecretFile {
   }
 
   /**
-   * The content as UTF-8, or as the UTF-16 that Windows writes, without byte-order marks. Invalid
-   * bytes become the replacement character.
+   * The content as UTF-8, or as UTF-16 if a byte-order mark declares that, without such marks.
+   * Invalid bytes become the replacement character.
    */
   public String text() {
     return new String(content, charset()).replace("\uFEFF", "");
@@ -66,20 +67,15 @@ public final class SecretFile {
    */
   public String password() throws IOException {
     String line = text().lines().filter(each -> !each.isBlank()).findFirst().orElse("");
-    if (line.contains("\uFFFD")) {
+    if (line.contains("\uFFFD") || line.contains("\0")) {
       throw new IOException("it is not in " + charset() + "; save it as UTF-8");
     }
     return line;
   }
 
   private Charset charset() {
-    int start = content.length < 2 ? -1 : (content[0] & 0xFF) << 8 | (content[1] & 0xFF);
-    if (start == 0xFEFF || (start & 0xFF00) == 0) {
-      return StandardCharsets.UTF_16BE;
-    }
-    return start == 0xFFFE || (start & 0xFF) == 0
-        ? StandardCharsets.UTF_16LE
-        : StandardCharsets.UTF_8;
+    int mark = content.length < 2 ? 0 : ByteBuffer.wrap(content).getChar();
+    return mark == 0xFEFF || mark == 0xFFFE ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
   }
 
   private static IOException withoutPath(FileSystemException failure) {

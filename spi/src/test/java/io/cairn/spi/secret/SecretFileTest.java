@@ -23,15 +23,19 @@ final class SecretFileTest {
       strings = {"%s", "%s\n", "%s\r", "%s\r\n\r\n", "\n \n%s\n", "\uFEFF%s\r\n", "%s\nnote"})
   void passwordIsTheSameHoweverTheFileWasSaved(String form) throws IOException {
     for (Charset charset : List.of(UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
-      byte[] saved = form.formatted("päss word ").getBytes(charset);
+      String mark = charset.equals(UTF_8) ? "" : "\uFEFF";
+      byte[] saved = (mark + form.formatted("päss word ")).getBytes(charset);
 
       assertThat(SecretFile.of(saved).password()).as("in %s", charset).isEqualTo("päss word ");
     }
   }
 
-  @Test
-  void passwordInAnotherEncodingIsRefused() {
-    assertThatThrownBy(SecretFile.of("hunter2ä".getBytes(ISO_8859_1))::password)
+  @ParameterizedTest
+  @ValueSource(strings = {"ISO-8859-1", "UTF-16LE", "UTF-16BE"})
+  void passwordInAnUndeclaredEncodingIsRefused(Charset charset) {
+    assertThatThrownBy(
+            SecretFile.of((charset.equals(ISO_8859_1) ? "hunter2ä" : "hunter2").getBytes(charset))
+                ::password)
         .hasMessageContaining("UTF-8")
         .hasMessageNotContaining("hunter2");
   }
