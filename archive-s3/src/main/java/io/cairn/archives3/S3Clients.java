@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.archives3;
 
+import io.cairn.certificates.PemFile;
 import io.cairn.spi.plugin.Settings;
 import io.cairn.spi.secret.SecretFile;
 import io.cairn.spi.tls.TlsProvider;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLSocketFactory;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
@@ -41,9 +44,9 @@ final class S3Clients {
     Region region = region(settings.text(S3ArchivePlugin.REGION), !endpoint.isEmpty());
     Proxies proxies = new Proxies(System.getenv());
     Connections toBucket =
-        new Connections(TrustedCas.sockets(settings.path(S3ArchivePlugin.CA_FILE), tls), proxies);
+        new Connections(sockets(settings.path(S3ArchivePlugin.CA_FILE), tls), proxies);
     // The CA file may be that of a gateway in front of Amazon, and then cannot verify Amazon's STS.
-    Connections toAmazon = new Connections(TrustedCas.sockets(Optional.empty(), tls), proxies);
+    Connections toAmazon = new Connections(sockets(Optional.empty(), tls), proxies);
     SdkHttpClient toSts =
         UrlConnectionHttpClient.create(
             url -> (isAmazon(url) ? toAmazon : toBucket).createConnection(url));
@@ -89,6 +92,17 @@ final class S3Clients {
             url.toString(), "AWS_ENDPOINT_URL or the profile's endpoint_url"));
     isBucketAtAmazon.set(effective.map(S3Clients::isAmazon).orElse(true));
     return client;
+  }
+
+  /** Returns a factory that trusts the CAs in {@code file}, or else the system's CAs. */
+  private static SSLSocketFactory sockets(Optional<Path> file, TlsProvider tls) {
+    try {
+      return tls.clientContext(file.isEmpty() ? List.of() : PemFile.read(file.get()).certificates())
+          .getSocketFactory();
+    } catch (IOException e) {
+      String option = file.isEmpty() ? "" : "invalid --" + S3ArchivePlugin.CA_FILE + ": ";
+      throw new IllegalArgumentException(option + e.getMessage(), e);
+    }
   }
 
   private static boolean isAmazon(URI url) {

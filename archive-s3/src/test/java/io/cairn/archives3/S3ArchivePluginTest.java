@@ -76,7 +76,7 @@ final class S3ArchivePluginTest {
                 file.toString()));
 
     assertThatThrownBy(() -> settings.open("s3://bucket"))
-        .hasMessageStartingWith("invalid --archive-s3-ca-file '" + file + "'")
+        .hasMessageContainingAll("--archive-s3-ca-file", file.toString())
         .hasMessageNotContaining("hunter2");
   }
 }

@@ -192,7 +192,7 @@ final class ModuleRules {
     return switch (to) {
       case "spi" -> true;
       case "apiprotos" -> from.equals("apigrpc") || from.equals("apihttp");
-      case "certificates" -> from.equals("tls"); // The client applies the same rules.
+      case "certificates" -> from.equals("tls") || from.equals("archives3");
       case "apigrpc" -> from.equals("apihttp");
       // The two modules share their Netty code for TLS and HTTP/2.
       case "grpctls" -> from.equals("apigrpc") || from.equals("networkgrpc");
