@@ -114,7 +114,8 @@ public final class Takeover {
         && attemptOf(peer) != attempt
         && peer.membership()
             .findMember(peer.memberId())
-            .filter(member -> !member.clientUrls().isEmpty())
+            // A peer that is being forced has not applied its log, so it may not show its URLs.
+            .filter(member -> attemptOf(peer) != 0 || !member.clientUrls().isEmpty())
             .isPresent();
   }
 
