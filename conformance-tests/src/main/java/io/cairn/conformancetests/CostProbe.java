@@ -79,8 +79,18 @@ final class CostProbe {
 
   /** Names the operations that cost over {@link #FACTOR_MAX} times as much in {@code loaded}. */
   static List<String> costlier(StorageEngine plain, StorageEngine loaded) {
+    return costlier(plain, loaded, OPERATIONS);
+  }
+
+  /** Compares only commits, which open no views and so leave {@code plain} without closed ones. */
+  static List<String> costlierCommits(StorageEngine plain, StorageEngine loaded) {
+    return costlier(plain, loaded, List.of(new Operation("commit", CostProbe::put)));
+  }
+
+  private static List<String> costlier(
+      StorageEngine plain, StorageEngine loaded, List<Operation> operations) {
     List<String> names = new ArrayList<>();
-    for (Operation operation : OPERATIONS) {
+    for (Operation operation : operations) {
       // A disturbance only adds time, so the cheapest round counts. The rounds alternate, so that
       // both engines run the same compiled code.
       long plainNanos = Long.MAX_VALUE;

@@ -71,7 +71,7 @@ abstract class StorageResourceRules extends StorageContentRules {
         CostProbe.step(used, view -> view.scan(ANY, numbered(0), numbered(1)));
       }
 
-      assertThat(CostProbe.costlier(filled("new", CostProbe.FEW_ENTRIES), used))
+      assertThat(CostProbe.costlierCommits(filled("new", CostProbe.FEW_ENTRIES), used))
           .as(
               "the operations that cost over %d times as much after %d views and cursors were"
                   + " closed; the engine probably still holds them",
