@@ -18,9 +18,13 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +42,7 @@ final class WrongEngine implements ForwardingEngine {
   private final Set<String> known;
   private final Set<Place> deleted = new HashSet<>();
   private final Deque<WrongView> views = new ArrayDeque<>();
+  private final Queue<WrongView> everOpened = new ConcurrentLinkedQueue<>();
   private volatile @Nullable StorageView last;
   private volatile boolean closed;
   private boolean unwritten;
@@ -76,6 +81,9 @@ final class WrongEngine implements ForwardingEngine {
       return kept;
     }
     WrongView view = new WrongView(engine, flaw);
+    if (flaw == Flaw.S11_CLOSED_VIEWS_ARE_KEPT) {
+      everOpened.add(view);
+    }
     if (flaw == Flaw.S2_OLD_VIEWS_MOVE_ON) {
       synchronized (views) {
         views.removeIf(WrongView::closed);
@@ -94,6 +102,10 @@ final class WrongEngine implements ForwardingEngine {
         && !Thread.currentThread().equals(opener)) {
       throw new IllegalStateException("not the thread that opened the engine");
     }
+    // As an engine does that notes each commit for the views that it believes to be open.
+    Map<WrongView, List<Mutation>> saved = new HashMap<>();
+    everOpened.forEach(view -> saved.put(view, batch));
+    saved.clear();
     try {
       engine.commit(changedOrBroken(batch));
     } catch (StorageException.Refused e) {
