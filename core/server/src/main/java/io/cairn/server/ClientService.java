@@ -146,7 +146,8 @@ final class ClientService {
             time,
             log,
             config.get(LogOptions.WARNINGS).requestNanos(),
-            parts.requestPlugins().paced());
+            parts.requestPlugins().paced(),
+            config.dataDir());
 
     for (Listener listener : listeners) {
       listener.serve(served);

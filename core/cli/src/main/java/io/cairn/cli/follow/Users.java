@@ -3,10 +3,10 @@ package io.cairn.cli.follow;
 
 import static io.cairn.spi.store.Caller.LOCAL;
 
-import io.cairn.cli.snapshot.ScratchFile;
 import io.cairn.environment.FileFailure;
 import io.cairn.kernel.backup.BucketEntries;
 import io.cairn.kernel.backup.DatabaseReader;
+import io.cairn.operations.ScratchFile;
 import io.cairn.operations.restore.BackupFile;
 import io.cairn.restore.Backup;
 import io.cairn.spi.auth.UserRecord;

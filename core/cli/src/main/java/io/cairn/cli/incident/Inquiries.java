@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.incident;
 
-import io.cairn.cli.command.Responses;
 import io.cairn.cli.command.SharedOptions;
 import io.cairn.client.CairnClient;
 import io.cairn.environment.Printable;
+import io.cairn.operations.Responses;
 import io.cairn.operations.ToolException;
 import io.cairn.operations.inspection.InspectionJson;
 import io.cairn.operations.inspection.Question;

@@ -28,6 +28,20 @@ import io.cairn.operations.BackendSource;
 import io.cairn.operations.ToolException;
 import io.cairn.operations.inspection.Question;
 import io.cairn.operations.restore.TimeArgument;
+import io.cairn.operations.undo.ClusterHistory;
+import io.cairn.operations.undo.History;
+import io.cairn.operations.undo.HistoryTimes;
+import io.cairn.operations.undo.Outcome;
+import io.cairn.operations.undo.Pacer;
+import io.cairn.operations.undo.Planner;
+import io.cairn.operations.undo.Revisions;
+import io.cairn.operations.undo.RunRecord;
+import io.cairn.operations.undo.Scratch;
+import io.cairn.operations.undo.Selection;
+import io.cairn.operations.undo.Span;
+import io.cairn.operations.undo.SurroundingsReader;
+import io.cairn.operations.undo.Tallies;
+import io.cairn.operations.undo.Undo;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.Reason;
 import java.io.UncheckedIOException;
@@ -44,6 +58,8 @@ import picocli.CommandLine.ParseResult;
 
 /** {@code cairnutl undo}: lists the changes of a prefix, and takes them back. */
 public final class UndoCommand implements Command {
+  private static final int WRITES_IN_FLIGHT_MAX = 512;
+
   private final BackendSource backends;
 
   private UndoCommand(BackendSource backends) {
@@ -80,35 +96,36 @@ public final class UndoCommand implements Command {
             NextCommand.of(keys.prefix(), arguments),
             new LinkedHashSet<>());
     options.check();
-    try (Scratch scratch = new Scratch();
+    try (Scratch scratch = new Scratch(Scratch.temporary());
         CairnClient client = new EtcdctlOptions(arguments).connect()) {
-      var cluster = new ClusterHistory(client, keys);
+      var cluster = new ClientHistory(client, keys);
       History source = cluster;
       if (options.has(BACKUP)) {
-        source = new History.OfBackup(options.text(BACKUP), keys);
+        source = new Copies.OfBackup(options.text(BACKUP), keys);
       } else if (options.has(ARCHIVE)) {
         String id = Long.toHexString(cluster.header().clusterId());
         source =
-            new History.OfArchive(
+            new Copies.OfArchive(
                 arguments, backends, terminal, owner -> checkOwner(owner, id, report), keys);
       }
       if (options.lists()) {
         list(source, cluster, options, report);
       } else {
         var tallies = new Tallies(keys, SharedOptions.number(arguments, LIMIT, LIMIT_DEFAULT));
-        undo(new Planner(source, cluster, scratch, tallies, terminal.err()), options, report);
+        undo(
+            new Planner(source, cluster, scratch, tallies, terminal.err()::println),
+            client,
+            options,
+            report);
       }
     } catch (CairnException e) {
       throw new ToolException(
-          e.reason() instanceof Reason.Compacted
-              ? "a compaction has interrupted the command; repeat it"
-              : e.getMessage(),
-          e);
+          e.reason() instanceof Reason.Compacted ? ClientHistory.INTERRUPTED : e.getMessage(), e);
     } catch (UncheckedIOException e) {
       throw new ToolException(
           "cannot keep a copy of the keys in '%s': %s; set TMPDIR to a writable directory with free space"
               .formatted(
-                  Scratch.directory(), FileFailure.describe(Objects.requireNonNull(e.getCause()))),
+                  Scratch.temporary(), FileFailure.describe(Objects.requireNonNull(e.getCause()))),
           e);
     }
   }
@@ -123,7 +140,7 @@ public final class UndoCommand implements Command {
   }
 
   private static void list(
-      History source, ClusterHistory cluster, UndoOptions options, UndoReport report)
+      History source, ClientHistory cluster, UndoOptions options, UndoReport report)
       throws ToolException {
     int rows = Inquiries.count(options.arguments(), LIMIT, LIMIT_DEFAULT, Changes.BURSTS_MAX);
     long until = options.revision(UNTIL) == 0 ? Long.MAX_VALUE : options.revision(UNTIL);
@@ -152,7 +169,8 @@ public final class UndoCommand implements Command {
         .map(changes::withAges);
   }
 
-  private static void undo(Planner planner, UndoOptions options, UndoReport report)
+  private static void undo(
+      Planner planner, CairnClient client, UndoOptions options, UndoReport report)
       throws ToolException {
     if (options.reversesRecord()) {
       Span span =
@@ -165,7 +183,7 @@ public final class UndoCommand implements Command {
       }
       return;
     }
-    Planner.Plan plan = plan(planner, options);
+    Planner.Plan plan = plan(planner, client, options);
     if (options.has(REVERSE)) {
       execute(planner, plan, report, null, null);
       return;
@@ -180,15 +198,15 @@ public final class UndoCommand implements Command {
     }
   }
 
-  private static Planner.Plan plan(Planner planner, UndoOptions options) throws ToolException {
+  private static Planner.Plan plan(Planner planner, CairnClient client, UndoOptions options)
+      throws ToolException {
     if (options.has(DELETED)) {
       return planner.ofDeletions(options.deleted().orElseThrow());
     }
     long revision =
         options.has(AT) && !options.has(ARCHIVE)
             ? revisionAt(
-                planner.cluster().client(),
-                TimeArgument.of(options.arguments().matchedOptionValue(AT, ""), AT))
+                client, TimeArgument.of(options.arguments().matchedOptionValue(AT, ""), AT))
             : options.revision(REV);
     long until = options.revision(UNTIL);
     return options.has(REVERSE)
@@ -214,9 +232,9 @@ public final class UndoCommand implements Command {
     boolean writes = options.isSet(APPLY);
     var undo =
         new Undo(
-            planner.cluster().client().store(),
+            planner.cluster(),
             writes,
-            new Pacer(planner.err()),
+            new Pacer(WRITES_IN_FLIGHT_MAX, planner.notices()),
             planner.tallies(),
             record);
     var run =

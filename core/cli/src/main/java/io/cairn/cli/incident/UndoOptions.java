@@ -3,6 +3,9 @@ package io.cairn.cli.incident;
 
 import io.cairn.cli.command.SharedOptions;
 import io.cairn.operations.ToolException;
+import io.cairn.operations.undo.Outcome;
+import io.cairn.operations.undo.Selection;
+import io.cairn.operations.undo.Span;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;

@@ -17,6 +17,11 @@ import static io.cairn.cli.incident.UndoOptions.UNTIL;
 import io.cairn.environment.Printable;
 import io.cairn.kernel.inspection.Changes;
 import io.cairn.kernel.inspection.Changes.Burst;
+import io.cairn.operations.undo.Outcome;
+import io.cairn.operations.undo.Revisions;
+import io.cairn.operations.undo.Span;
+import io.cairn.operations.undo.Surroundings;
+import io.cairn.operations.undo.Tallies;
 import io.cairn.spi.store.Bytes;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -277,7 +282,7 @@ record UndoReport(
               "\n"
                   + "The rates of these changes are unknown, so the selection may include routine"
                   + " changes around the accident. Check its keys. A backup gives no rates, nor"
-                  + " does a member of R6 or one that has restarted since.");
+                  + " does a member that has restarted since.");
     } else if (around.routineInside() > 0) {
       report
           .out()

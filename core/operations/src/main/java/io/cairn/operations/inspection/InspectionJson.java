@@ -14,6 +14,8 @@ import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.Refusal;
 import java.io.IOException;
 import java.util.Base64;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes records as etcdctl encodes its results: names in snake case, and keys in Base64. */
@@ -76,6 +78,16 @@ public final class InspectionJson {
     return switch (question) {
       case Question.Usage usage -> isComplete(usage.range());
       case Question.History history -> isComplete(history.range());
+      case Question.Undo undo ->
+          Stream.of(
+                  undo.prefix(),
+                  undo.only(),
+                  undo.except(),
+                  undo.namespace(),
+                  undo.deleted(),
+                  undo.run())
+              .allMatch(Objects::nonNull);
+      case Question.UndoRun run -> run.run() != null;
       case Question.Top top -> top.order() != null;
       case Question.Revision(long ageMillis) -> ageMillis >= 0;
       case Question.Age _, Question.Times _ -> true;

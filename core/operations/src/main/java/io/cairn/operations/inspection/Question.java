@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.operations.inspection;
 
+import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Footprint;
 import io.cairn.spi.store.KeyRange;
 import java.util.List;
@@ -37,6 +38,32 @@ public sealed interface Question {
 
   /** Asks for the {@link io.cairn.kernel.inspection.RevisionTimes} of the member. */
   record Times() implements Question {}
+
+  /**
+   * Asks for the preview of an undo, or starts its writes. The fields are the options of {@code
+   * cairnutl undo}.
+   *
+   * @param only text that each key must contain
+   * @param except text that no key may contain, unless it is empty
+   * @param run the name under which the member keeps the record of the writes
+   */
+  record Undo(
+      Bytes prefix,
+      String only,
+      String except,
+      String namespace,
+      String deleted,
+      long revision,
+      long until,
+      boolean revertChanged,
+      boolean removeNew,
+      String run,
+      boolean reverse,
+      boolean apply)
+      implements Question {}
+
+  /** Asks for the progress or the result of the last writes of an {@link Undo}. */
+  record UndoRun(String run) implements Question {}
 
   /** Asks for the {@link Load} of the cluster. */
   record Top(int seconds, Load.Order order, int limit) implements Question {}

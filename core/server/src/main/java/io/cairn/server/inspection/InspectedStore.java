@@ -19,6 +19,7 @@ import io.cairn.spi.store.LeaseService;
 import io.cairn.spi.store.MaintenanceService;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.store.WatchService;
+import java.nio.file.Path;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -49,13 +50,15 @@ public record InspectedStore(
       TimeSource time,
       EventLog log,
       long slowNanos,
-      PacedCalls paced) {
+      PacedCalls paced,
+      Path dataDirectory) {
     Lane lane = scheduler.lane("load");
     Meter meter =
         new Meter(new LoadCounters(time, scheduler, lane), access, time, log, slowNanos, paced);
     RevisionClock clock = new RevisionClock(time, kernel.published().state().revision());
     kernel.published().listen((_, state) -> clock.reached(state.revision()));
-    Inspector inspector = new Inspector(store.kv(), kernel, clock, meter, lane);
+    UndoRuns undos = new UndoRuns(store, clock, lane, scheduler.lane("undo"), log, dataDirectory);
+    Inspector inspector = new Inspector(store.kv(), kernel, clock, meter, lane, undos);
     kernel.peerInspection().respondWith(inspector::respondToPeer);
     return new InspectedStore(
         new MeteredKeys(store.kv(), meter),

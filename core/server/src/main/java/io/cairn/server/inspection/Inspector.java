@@ -47,17 +47,20 @@ final class Inspector {
   private final RevisionClock clock;
   private final Meter meter;
   private final Lane lane;
+  private final UndoRuns undos;
 
   // Administrators have their own share, so that a flood cannot hide its source.
   private final AtomicInteger ofUsers = new AtomicInteger();
   private final AtomicInteger ofAdministrators = new AtomicInteger();
 
-  Inspector(KvService kv, Kernel kernel, RevisionClock clock, Meter meter, Lane lane) {
+  Inspector(
+      KvService kv, Kernel kernel, RevisionClock clock, Meter meter, Lane lane, UndoRuns undos) {
     this.kv = kv;
     this.kernel = kernel;
     this.clock = clock;
     this.meter = meter;
     this.lane = lane;
+    this.undos = undos;
   }
 
   CompletionStage<Bytes> respond(Caller caller, Bytes request) {
@@ -76,7 +79,7 @@ final class Inspector {
               CompletableFuture<Bytes> response =
                   inProgress.incrementAndGet() > QUESTIONS_MAX
                       ? StoreFutures.refused(new Reason.TooManyRequests())
-                      : onLane(request, question -> answer(caller, question));
+                      : onLane(request, question -> answer(caller, identity.user(), question));
               var _ = response.whenComplete((_, _) -> inProgress.decrementAndGet());
               return response;
             });
@@ -94,7 +97,12 @@ final class Inspector {
               case Question.Ages(var revisions) ->
                   CompletableFuture.completedFuture(
                       revisions.stream().mapToLong(clock::ageMillis).toArray());
-              case Question.Usage _, Question.History _, Question.Age _, Question.Times _ ->
+              case Question.Usage _,
+                  Question.History _,
+                  Question.Age _,
+                  Question.Times _,
+                  Question.Undo _,
+                  Question.UndoRun _ ->
                   StoreFutures.refused(new Reason.PermissionDenied());
             });
   }
@@ -114,12 +122,15 @@ final class Inspector {
     return response;
   }
 
-  private CompletionStage<?> answer(Caller caller, Question question) {
+  private CompletionStage<?> answer(Caller caller, String user, Question question) {
     return switch (question) {
       case Question.Usage usage -> kv.usage(caller, usage.request());
       case Question.History history -> changes(caller, history);
       case Question.Age(long revision) ->
           CompletableFuture.completedFuture(clock.ageMillis(revision));
+      case Question.Undo undo -> undos.start(caller, user, undo);
+      case Question.UndoRun(String run) ->
+          CompletableFuture.completedFuture(undos.stateOf(user, run));
       case Question.Ages(var revisions) -> agesOf(revisions);
       case Question.Times _ -> CompletableFuture.completedFuture(clock.times());
       // A member that was catching up at the time knows too low a revision.

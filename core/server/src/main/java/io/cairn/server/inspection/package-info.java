@@ -3,7 +3,8 @@
  * Counts the requests of clients, logs the slow ones, and responds to {@code cairnutl top}, {@code
  * du} and {@code undo}.
  *
- * <p>Nothing here keeps a value. Start at {@link io.cairn.server.inspection.InspectedStore}.
+ * <p>It also runs the console's undos; nothing else here keeps a value. Start at {@link
+ * io.cairn.server.inspection.InspectedStore}.
  */
 @NullMarked
 package io.cairn.server.inspection;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.incident;
+package io.cairn.operations.undo;
 
 import io.cairn.kernel.inspection.Changes.Burst;
 import io.cairn.kernel.inspection.RevisionClock;
@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param farBefore the number of changes that were read, but are too early for {@code before}
  * @param farAfter likewise, the number of those too late for {@code after}
  */
-record Surroundings(
+public record Surroundings(
     Span selection,
     List<Burst> before,
     List<Burst> selected,
@@ -25,34 +25,34 @@ record Surroundings(
     long farBefore,
     long farAfter) {
   /** The selection with the row before it. */
-  Optional<Span> earlier() {
+  public Optional<Span> earlier() {
     return before.isEmpty()
         ? Optional.empty()
         : Optional.of(new Span(before.getLast().firstRevision(), selection.last()));
   }
 
   /** The selection with the row after it. */
-  Optional<Span> later() {
+  public Optional<Span> later() {
     return after.isEmpty()
         ? Optional.empty()
         : Optional.of(new Span(selection.first(), after.getFirst().lastRevision()));
   }
 
   /** The most sudden part of the selection. */
-  Optional<Burst> core() {
+  public Optional<Burst> core() {
     return selected.size() < 2
         ? Optional.empty()
         : selected.stream().max(Comparator.comparingDouble(Burst::suddenness));
   }
 
   /** Whether the selection has several requests whose rates are unknown. */
-  boolean lacksTimes() {
+  public boolean lacksTimes() {
     return selection.first() < selection.last()
         && selected.stream().anyMatch(row -> row.firstAgeMillis() == RevisionClock.UNKNOWN);
   }
 
   /** Estimates how many selected changes are routine, from the lower rate on the two sides. */
-  long routineInside() {
+  public long routineInside() {
     if (selected.isEmpty()
         || before.isEmpty()
         || after.isEmpty()
@@ -68,7 +68,7 @@ record Surroundings(
     return Math.min(count(selected), Math.round(perMilli * (begin - end)));
   }
 
-  static long count(List<Burst> rows) {
+  public static long count(List<Burst> rows) {
     return rows.stream().mapToLong(Burst::changes).sum();
   }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.snapshot;
+package io.cairn.operations;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.incident;
+package io.cairn.operations.undo;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** What an undo knows about the keys and values of Kubernetes' API server. */
-final class Kubernetes {
+public final class Kubernetes {
   private static final Bytes PROTOBUF = Bytes.utf8("k8s\0");
   private static final Bytes JSON = Bytes.utf8("{");
   private static final Bytes ENCRYPTED = Bytes.utf8("k8s:enc:");
@@ -61,7 +61,7 @@ final class Kubernetes {
   }
 
   /** Whether the value is an object that is marked for deletion, which Kubernetes would finish. */
-  static boolean isTerminating(Bytes value) {
+  public static boolean isTerminating(Bytes value) {
     try {
       if (value.startsWith(PROTOBUF)) {
         Bytes message = value.slice(PROTOBUF.length(), value.length());

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.incident;
+package io.cairn.operations.undo;
 
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
@@ -16,19 +16,19 @@ import java.util.stream.Stream;
 
 /** Counts the keys of each outcome, in all and by folder. */
 @OnLane("caller")
-final class Tallies {
+public final class Tallies {
   /** Further folders count towards the prefix. */
   private static final int FOLDERS_MAX = 10_000;
 
   /** The keys with one outcome: their number, and the first of them. */
-  static final class Tally {
-    long count;
-    final List<Bytes> keys = new ArrayList<>();
+  public static final class Tally {
+    public long count;
+    public final List<Bytes> keys = new ArrayList<>();
 
     /** The revision of each listed key that lies outside the selection. */
-    final Map<Bytes, Long> revisions = new TreeMap<>();
+    public final Map<Bytes, Long> revisions = new TreeMap<>();
 
-    final Map<Bytes, Long> folders = new TreeMap<>();
+    public final Map<Bytes, Long> folders = new TreeMap<>();
   }
 
   private final Selection selection;
@@ -39,7 +39,7 @@ final class Tallies {
   private boolean hasKubernetesObjects;
   private boolean hasBareNamespace;
 
-  Tallies(Selection selection, long listedMax) {
+  public Tallies(Selection selection, long listedMax) {
     this.selection = selection;
     this.listedMax = listedMax;
   }
@@ -82,7 +82,7 @@ final class Tallies {
     currentRevision = revision;
   }
 
-  long currentRevision() {
+  public long currentRevision() {
     return currentRevision;
   }
 
@@ -92,19 +92,19 @@ final class Tallies {
     hasKubernetesObjects = hasKubernetesObjects || Kubernetes.isObject(value);
   }
 
-  boolean hasKubernetesObjects() {
+  public boolean hasKubernetesObjects() {
     return hasKubernetesObjects;
   }
 
-  boolean hasBareNamespace() {
+  public boolean hasBareNamespace() {
     return hasBareNamespace;
   }
 
-  boolean hasAny(Outcome... outcomes) {
+  public boolean hasAny(Outcome... outcomes) {
     return Stream.of(outcomes).anyMatch(all::containsKey);
   }
 
-  void forEach(BiConsumer<Outcome, Tally> action) {
+  public void forEach(BiConsumer<Outcome, Tally> action) {
     all.forEach(action);
   }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.incident;
+package io.cairn.operations.undo;
 
 import io.cairn.archive.replay.HistoryVisitor;
 import io.cairn.kernel.inspection.Bursts;
@@ -18,9 +18,9 @@ import java.util.stream.Stream;
 
 /** Finds the {@link Surroundings} of a selection in a history. */
 @OnLane("caller")
-final class SurroundingsReader implements HistoryVisitor {
+public final class SurroundingsReader implements HistoryVisitor {
   // A row is near the selection if it reaches within both distances.
-  static final long NEAR_REVISIONS = 10_000;
+  public static final long NEAR_REVISIONS = 10_000;
   private static final long NEAR_MILLIS = 60_000;
 
   private static final int SELECTED_ROWS = 6;
@@ -38,7 +38,7 @@ final class SurroundingsReader implements HistoryVisitor {
 
   private long oldest;
 
-  SurroundingsReader(
+  public SurroundingsReader(
       Selection keys, Span span, boolean withPuts, HistoryTimes times, Scratch scratch) {
     this.keys = keys;
     this.span = span;
@@ -52,7 +52,7 @@ final class SurroundingsReader implements HistoryVisitor {
   }
 
   /** Also counts the keys that the rows before the selection have deleted. */
-  Surroundings read(History history, Tallies tallies) throws ToolException {
+  public Surroundings read(History history, Tallies tallies) throws ToolException {
     long from = Math.max(1, span.first() - NEAR_REVISIONS - 1);
     var _ = history.replayChanges(from, span.last(), this);
     List<Burst> rows = all.list(Changes.BURSTS_MAX);

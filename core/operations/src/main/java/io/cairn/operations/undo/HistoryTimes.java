@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.incident;
+package io.cairn.operations.undo;
 
 import io.cairn.kernel.inspection.RevisionTimes;
 import io.cairn.spi.environment.OnLane;
@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * each change.
  */
 @OnLane("caller")
-final class HistoryTimes {
+public final class HistoryTimes {
   private static final int TIMES_MAX = 1 << 18;
 
   /** Older times are kept only to the second. */
@@ -29,20 +29,20 @@ final class HistoryTimes {
   private final Queue<Long> fine = new ArrayDeque<>();
   private long firstUndated;
 
-  HistoryTimes(RevisionTimes ofMember) {
+  public HistoryTimes(RevisionTimes ofMember) {
     this.ofMember = ofMember;
   }
 
   /** The moment to which the ages refer. */
-  Instant now() {
+  public Instant now() {
     return Instant.ofEpochMilli(nowMillis);
   }
 
-  void changed(long revision) {
+  public void changed(long revision) {
     firstUndated = firstUndated == 0 ? revision : firstUndated;
   }
 
-  void reached(long millis) {
+  public void reached(long millis) {
     if (firstUndated == 0) {
       return;
     }
@@ -59,7 +59,7 @@ final class HistoryTimes {
     }
   }
 
-  long ageMillis(long revision) {
+  public long ageMillis(long revision) {
     var time = told.floorEntry(revision);
     return time == null ? ofMember.ageMillis(revision) : Math.max(0, nowMillis - time.getValue());
   }

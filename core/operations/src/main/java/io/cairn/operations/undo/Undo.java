@@ -1,17 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.incident;
+package io.cairn.operations.undo;
 
-import io.cairn.cli.command.Responses;
+import io.cairn.operations.Responses;
 import io.cairn.operations.ToolException;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
-import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyValue;
 import io.cairn.spi.store.KeyValueFormat;
 import io.cairn.spi.store.RangeResult;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.Refusal;
-import io.cairn.spi.store.StoreService;
 import io.cairn.spi.store.TxnResult;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -19,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  * other keys of that revision.
  */
 @OnLane("caller")
-final class Undo {
+public final class Undo {
   private static final int BATCH_BYTES = 4 << 20;
 
-  private final StoreService store;
+  private final ClusterHistory cluster;
   private final boolean writes;
   private final Pacer pacer;
   private final Tallies tallies;
@@ -41,33 +40,41 @@ final class Undo {
   /** The keys of the batch that an earlier request may have written. */
   private final Set<Bytes> uncertain = new HashSet<>();
 
+  // The thread of the undo counts, and any thread reads the progress.
+  private final AtomicLong written = new AtomicLong();
+
   private long batchBytes;
   private @Nullable String firstRefusal;
 
   /** A preview and a reversal have no {@code record}. */
-  Undo(
-      StoreService store,
+  public Undo(
+      ClusterHistory cluster,
       boolean writes,
       Pacer pacer,
       Tallies tallies,
       @Nullable RunRecord record) {
-    this.store = store;
+    this.cluster = cluster;
     this.writes = writes;
     this.pacer = pacer;
     this.tallies = tallies;
     this.record = record;
   }
 
-  void run(Planner.Plan plan) throws ToolException {
+  public void run(Planner.Plan plan) throws ToolException {
     plan.steps().forEach(this::add);
     flush();
   }
 
-  Revisions revisions() {
+  public Revisions revisions() {
     return revisions;
   }
 
-  Optional<String> firstRefusal() {
+  /** The number of keys that have been written. Any thread may ask. */
+  public long writtenCount() {
+    return written.get();
+  }
+
+  public Optional<String> firstRefusal() {
     return Optional.ofNullable(firstRefusal);
   }
 
@@ -98,7 +105,8 @@ final class Undo {
       if (record != null) {
         record.save();
       }
-      pacer.send(batch, each -> store.kv().txn(Caller.LOCAL, each.write()), this::receive);
+      pacer.send(
+          batch, each -> cluster.store().kv().txn(cluster.caller(), each.write()), this::receive);
     } else {
       Set<Long> ended = endedLeases();
       batch.forEach(each ->
@@ -114,7 +122,7 @@ final class Undo {
     Set<Long> ended = new HashSet<>();
     pacer.send(
         batch.stream().map(Difference::lease).filter(lease -> lease != 0).distinct().toList(),
-        lease -> store.lease().timeToLive(Caller.LOCAL, lease, false),
+        lease -> cluster.store().lease().timeToLive(cluster.caller(), lease, false),
         (lease, response) -> {
           if (Responses.await(response).ttlSeconds() < 0) {
             ended.add(lease);
@@ -159,7 +167,10 @@ final class Undo {
               || code == Refusal.FAILED_PRECONDITION
               || code == Refusal.PERMISSION_DENIED ->
           refused(difference, failure);
-      case Reason.TimedOut _, Reason.ResponsesExhausted _, Reason.ClientMemoryExhausted _ -> {
+      case Reason.TimedOut _,
+          Reason.LeaderChanged _,
+          Reason.ResponsesExhausted _,
+          Reason.ClientMemoryExhausted _ -> {
         uncertain.add(difference.key());
         throw failure;
       }
@@ -175,6 +186,7 @@ final class Undo {
   private void written(Difference difference, long revision) {
     tallies.count(difference.key(), difference.action());
     revisions.add(revision);
+    written.incrementAndGet();
     note(difference, revision);
   }
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.incident;
+package io.cairn.operations.undo;
 
 /** What an undo does with a key, or what it warns of. */
-enum Outcome {
+public enum Outcome {
   RESTORE("Deleted keys to restore", "Deleted keys restored"),
   REVERT("Changed keys to revert", "Changed keys reverted"),
   REMOVE("New keys to remove", "New keys removed"),
@@ -24,8 +24,8 @@ enum Outcome {
   TERMINATING("Refused, because they were terminating, and Kubernetes would delete them again"),
   REFUSED("Refused by the cluster");
 
-  final String planned;
-  final String applied;
+  public final String planned;
+  public final String applied;
 
   Outcome(String text) {
     this(text, text);

@@ -1,23 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.incident;
+package io.cairn.operations.undo;
 
 import io.cairn.archive.replay.HistoryVisitor;
-import io.cairn.client.CairnException;
 import io.cairn.operations.ToolException;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyValue;
 import io.cairn.spi.store.Reason;
-import java.io.PrintStream;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.StreamSupport;
 
 /**
  * Decides which keys an undo writes, and counts the others. It copies all that it needs before the
  * first write, so that a compaction cannot stop the writes.
  */
-record Planner(
-    History source, ClusterHistory cluster, Scratch scratch, Tallies tallies, PrintStream err) {
+public record Planner(
+    History source,
+    ClusterHistory cluster,
+    Scratch scratch,
+    Tallies tallies,
+    Consumer<String> notices) {
   private static final String USE_A_COPY =
       "read it from a backup with --backup, or from the archive with --archive-url";
   private static final String IRREVERSIBLE = "the undo can no longer be reversed";
@@ -28,10 +31,10 @@ record Planner(
   }
 
   /** The writes that undo changes after {@code revision} and up to {@code until}. */
-  record Plan(long revision, long until, Steps steps) {}
+  public record Plan(long revision, long until, Steps steps) {}
 
   /** Plans the return of the keys that the revisions of {@code span} have deleted. */
-  Plan ofDeletions(Span span) throws ToolException {
+  public Plan ofDeletions(Span span) throws ToolException {
     SavedKeys current = readCurrent();
     Deletions found = readDeletions(span, span.first() - 1);
     countMarked(current, found, span.first());
@@ -58,7 +61,7 @@ record Planner(
   }
 
   /** Plans the return from one state to another. A revision of 0 is the newest. */
-  Plan ofState(long wanted, long wantedUntil, Set<Outcome> actions) throws ToolException {
+  public Plan ofState(long wanted, long wantedUntil, Set<Outcome> actions) throws ToolException {
     SavedKeys former = scratch.newKeys();
     SavedKeys seen = scratch.newKeys();
     long revision = copy(source, wanted, former, USE_A_COPY);
@@ -112,7 +115,7 @@ record Planner(
   }
 
   /** Plans the reversal of the recorded runs. Taking back restored keys needs no history. */
-  Plan ofRecord(RunRecord record, long revision, long until) throws ToolException {
+  public Plan ofRecord(RunRecord record, long revision, long until) throws ToolException {
     SavedKeys current = scratch.newKeys();
     SavedKeys seen = scratch.newKeys();
     var _ = cluster.copyState(0, current);
@@ -146,7 +149,7 @@ record Planner(
   }
 
   /** Plans the reversal of a return to a state, given the revisions that it has {@code written}. */
-  Plan ofRevisions(Revisions written, long wanted, long until, Set<Outcome> actions)
+  public Plan ofRevisions(Revisions written, long wanted, long until, Set<Outcome> actions)
       throws ToolException {
     SavedKeys former = scratch.newKeys();
     SavedKeys seen = scratch.newKeys();
@@ -258,9 +261,7 @@ record Planner(
     if (span.last() > newest) {
       throw new ToolException(
           "the history ends at revision %d, before revision %d".formatted(newest, span.last())
-              + (source instanceof History.OfBackup
-                  ? "; to go back to the state of this backup, leave out --deleted"
-                  : ""));
+              + source.adviceBeyondEnd());
     }
     // Revision 1 is the empty store.
     if (found.oldest() >= Math.max(2, span.first())) {
@@ -287,10 +288,10 @@ record Planner(
 
   private void warnOfGap(long known, long oldest) {
     if (oldest > known) {
-      err.printf(
-          "Warning: the cluster has compacted the revisions %s. A key returns even if they changed"
-              + " or deleted it.%n",
-          new Span(known + 1, oldest));
+      notices.accept(
+          ("Warning: the cluster has compacted the revisions %s. A key returns even if they changed"
+                  + " or deleted it.")
+              .formatted(new Span(known + 1, oldest)));
     }
   }
 
@@ -298,8 +299,8 @@ record Planner(
       throws ToolException {
     try {
       return history.copyState(revision, target);
-    } catch (CairnException e) {
-      if (revision != 0 && e.reason() instanceof Reason.Compacted) {
+    } catch (ToolException e) {
+      if (revision != 0 && e.refusal() instanceof Reason.Compacted) {
         throw compacted(revision, ifCompacted);
       }
       throw e;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.incident;
+package io.cairn.operations.undo;
 
-import io.cairn.cli.snapshot.ScratchFile;
 import io.cairn.kernel.index.HistoryTrimmer;
 import io.cairn.kernel.index.IndexCursor;
 import io.cairn.kernel.index.IndexReader;
 import io.cairn.kernel.index.KeyIndex;
+import io.cairn.operations.ScratchFile;
 import io.cairn.operations.restore.BackupFile;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * nameless file. A key index sorts them, and holds the position of each in place of a revision.
  */
 @OnLane("caller")
-final class SavedKeys implements Iterable<KeyValue>, AutoCloseable {
+public final class SavedKeys implements Iterable<KeyValue>, AutoCloseable {
   private final FileChannel file;
   private final KeyIndex index = KeyIndex.frugal();
   private final HistoryTrimmer trimmer = new HistoryTrimmer(index);
@@ -38,7 +38,7 @@ final class SavedKeys implements Iterable<KeyValue>, AutoCloseable {
   }
 
   /** Adds a key, or replaces it. */
-  void put(KeyValue kv) {
+  public void put(KeyValue kv) {
     trimmer.trim(end, end);
     ByteBuffer record = KeyValueFormat.encode(kv).asByteBuffer();
     var _ = index.writer().put(kv.key(), end, 0, record.remaining(), 0);
@@ -52,7 +52,7 @@ final class SavedKeys implements Iterable<KeyValue>, AutoCloseable {
   }
 
   /** Follows a record of a history. */
-  void apply(KeyValue record) {
+  public void apply(KeyValue record) {
     if (record.version() == 0) {
       remove(record.key());
     } else {

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.incident;
+package io.cairn.operations.undo;
 
 import io.cairn.environment.Printable;
 import io.cairn.operations.ToolException;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.Refusal;
-import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -22,8 +22,7 @@ import java.util.function.Function;
  * limit or an election. Each such failure halves the number in flight, and each success raises it.
  */
 @OnLane("caller")
-final class Pacer {
-  private static final int WINDOW_MAX = 512;
+public final class Pacer {
   private static final Duration PAUSE = Duration.ofMillis(250);
 
   /** A policy may refuse for ever with the code of a rate limit. */
@@ -35,12 +34,14 @@ final class Pacer {
     void receive(T item, CompletionStage<R> response) throws ToolException;
   }
 
-  private final PrintStream err;
+  private final int windowMax;
+  private final Consumer<String> notices;
   private int window = 16;
   private boolean hasWaited;
 
-  Pacer(PrintStream err) {
-    this.err = err;
+  public Pacer(int windowMax, Consumer<String> notices) {
+    this.windowMax = windowMax;
+    this.notices = notices;
   }
 
   /** The number of requests that may be in flight. */
@@ -70,7 +71,7 @@ final class Pacer {
         }
       }
       if (failure == null) {
-        window = Math.min(WINDOW_MAX, window + 1 + sent.size() / 4);
+        window = Math.min(windowMax, window + 1 + sent.size() / 4);
       } else if (passes(failure) && System.nanoTime() - progressNanos < STALL_MAX.toNanos()) {
         window = Math.max(1, window / 2);
         pause(failure);
@@ -83,6 +84,7 @@ final class Pacer {
   private static boolean passes(ToolException failure) {
     return switch (failure.refusal()) {
       case Reason.NoLeader _,
+          Reason.LeaderChanged _,
           Reason.TimedOut _,
           Reason.TooManyRequests _,
           Reason.ResponsesExhausted _,
@@ -97,7 +99,8 @@ final class Pacer {
   private void pause(ToolException cause) throws ToolException {
     if (!hasWaited) {
       hasWaited = true;
-      err.println("Waiting, and trying again: " + Printable.of(String.valueOf(cause.getMessage())));
+      notices.accept(
+          "Waiting, and trying again: " + Printable.of(String.valueOf(cause.getMessage())));
     }
     try {
       Thread.sleep(PAUSE);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.incident;
+package io.cairn.operations.undo;
 
 import io.cairn.archive.replay.HistoryVisitor;
 import io.cairn.spi.environment.OnLane;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.incident;
+package io.cairn.operations.undo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -72,7 +72,7 @@ final class SurroundingsReaderTest {
   }
 
   private static Surroundings read(History history, long selected) throws ToolException {
-    try (Scratch scratch = new Scratch()) {
+    try (Scratch scratch = new Scratch(Scratch.temporary())) {
       return new SurroundingsReader(
               KEYS, new Span(selected, selected), false, history.times(), scratch)
           .read(history, new Tallies(KEYS, 10));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.incident;
+package io.cairn.operations.undo;
 
 import io.cairn.kernel.inspection.Changes.Burst;
 import java.util.Optional;
@@ -7,14 +7,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A range of revisions, written as {@code 7} or {@code 7-9}. Both ends are inclusive. */
-record Span(long first, long last) {
+public record Span(long first, long last) {
   private static final Pattern FORM = Pattern.compile("(\\d{1,18})(?:-(\\d{1,18}))?");
 
-  static Span of(Burst row) {
+  public static Span of(Burst row) {
     return new Span(row.firstRevision(), row.lastRevision());
   }
 
-  static Optional<Span> parse(String text) {
+  public static Optional<Span> parse(String text) {
     Matcher range = FORM.matcher(text);
     long first = range.matches() ? Long.parseLong(range.group(1)) : 0;
     long last = first == 0 || range.group(2) == null ? first : Long.parseLong(range.group(2));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.incident;
+package io.cairn.operations.undo;
 
 import io.cairn.operations.ToolException;
 import io.cairn.spi.environment.OnLane;
@@ -13,11 +13,11 @@ import java.util.TreeMap;
  * equal ones of other clients.
  */
 @OnLane("caller")
-final class Revisions {
+public final class Revisions {
   /** The last revision of each range, by its first. */
   private final NavigableMap<Long, Long> ranges = new TreeMap<>();
 
-  static Revisions parse(String text) throws ToolException {
+  public static Revisions parse(String text) throws ToolException {
     Revisions all = new Revisions();
     long before = 0;
     for (String part : text.replaceFirst(",$", "").split(",", -1)) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.incident;
+package io.cairn.operations.undo;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * lost, its version and checksum identify it.
  */
 @OnLane("caller")
-final class RunRecord implements AutoCloseable {
+public final class RunRecord implements AutoCloseable {
   /** In place of a revision: the write may have been applied. */
   static final long UNKNOWN = 0;
 
@@ -81,20 +81,29 @@ final class RunRecord implements AutoCloseable {
   }
 
   /** Returns a name that other users of the directory cannot guess. */
-  static Path newPath() {
-    return Scratch.directory()
+  public static Path newPath() {
+    return Scratch.temporary()
         .toAbsolutePath()
         .resolve("cairn-undo-" + HexFormat.of().toHexDigits(new SecureRandom().nextLong()));
   }
 
   /** Opens or creates the record of the undo that {@code title} describes. */
-  static RunRecord open(Path path, String title, Scratch scratch) throws ToolException {
+  public static RunRecord open(Path path, String title, Scratch scratch) throws ToolException {
     return open(path, title, scratch, true);
   }
 
   /** Opens an existing record, and never changes it. */
-  static RunRecord read(Path path, String title, Scratch scratch) throws ToolException {
+  public static RunRecord read(Path path, String title, Scratch scratch) throws ToolException {
     return open(path, title, scratch, false);
+  }
+
+  /** Continues the record in a nameless file, which stays open unless the result is closed. */
+  public static RunRecord in(FileChannel file, String title, Scratch scratch) throws ToolException {
+    try {
+      return load(scratch.directory(), file.position(0), title, scratch, true);
+    } catch (IOException e) {
+      throw failure(scratch.directory(), e);
+    }
   }
 
   private static RunRecord open(Path path, String title, Scratch scratch, boolean writes)
@@ -112,18 +121,7 @@ final class RunRecord implements AutoCloseable {
         if (file.tryLock(0, Long.MAX_VALUE, !writes) == null) {
           throw new IOException("another run is using it");
         }
-        RunRecord record = new RunRecord(path, file, scratch.newKeys());
-        if (file.size() > 0) {
-          long end = record.load(title);
-          if (writes) {
-            file.truncate(end).position(end);
-          }
-        } else if (writes) {
-          record.unsaved.append(title).append('\n');
-        } else {
-          throw new IOException("it is empty, so it names no write to take back");
-        }
-        return record;
+        return load(path, file, title, scratch, writes);
       } catch (IOException | RuntimeException e) {
         file.close();
         throw e;
@@ -131,6 +129,23 @@ final class RunRecord implements AutoCloseable {
     } catch (IOException e) {
       throw failure(path, e);
     }
+  }
+
+  private static RunRecord load(
+      Path path, FileChannel file, String title, Scratch scratch, boolean writes)
+      throws IOException {
+    RunRecord record = new RunRecord(path, file, scratch.newKeys());
+    if (file.size() > 0) {
+      long end = record.load(title);
+      if (writes) {
+        file.truncate(end).position(end);
+      }
+    } else if (writes) {
+      record.unsaved.append(title).append('\n');
+    } else {
+      throw new IOException("it is empty, so it names no write to take back");
+    }
+    return record;
   }
 
   /** The write of a key that an earlier run has applied, or may have. */
@@ -151,7 +166,7 @@ final class RunRecord implements AutoCloseable {
   }
 
   /** Returns when all that was added is on disk. */
-  void save() throws ToolException {
+  public void save() throws ToolException {
     if (unsaved.isEmpty()) {
       return;
     }

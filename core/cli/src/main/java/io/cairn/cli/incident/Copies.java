@@ -4,43 +4,29 @@ package io.cairn.cli.incident;
 import io.cairn.archive.replay.HistoryVisitor;
 import io.cairn.cli.archive.ArchiveAccess;
 import io.cairn.cli.command.Terminal;
-import io.cairn.kernel.inspection.RevisionTimes;
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.operations.BackendSource;
 import io.cairn.operations.ToolException;
 import io.cairn.operations.restore.BackupFile;
+import io.cairn.operations.undo.History;
+import io.cairn.operations.undo.SavedKeys;
+import io.cairn.operations.undo.Selection;
 import io.cairn.restore.RestoreSource;
-import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.KeyValue;
 import java.io.IOException;
 import java.util.function.Consumer;
 import picocli.CommandLine.ParseResult;
 
-/** A source of former keys: the cluster, a backup or the archive. */
-@OnLane("caller")
-interface History {
-  /** Copies the selected keys at a revision, or at the newest for 0, and returns that revision. */
-  long copyState(long revision, SavedKeys target) throws ToolException;
-
-  /**
-   * Passes on the records since {@code from}, or since the history begins if that is later, and
-   * returns the newest revision. The records may include keys that are not selected.
-   *
-   * @param through a revision that selects the part of a history that has gaps
-   */
-  long replay(long from, long through, HistoryVisitor visitor) throws ToolException;
-
-  /** Like {@link #replay}, but may leave out the state at the beginning. */
-  default long replayChanges(long from, long through, HistoryVisitor visitor) throws ToolException {
-    return replay(from, through, visitor);
-  }
-
-  /** Returns the times that are known before a replay. */
-  default HistoryTimes times() throws ToolException {
-    return new HistoryTimes(RevisionTimes.NONE);
-  }
+/** The histories outside the cluster that an undo can read. */
+final class Copies {
+  private Copies() {}
 
   record OfBackup(String file, Selection keys) implements History {
+    @Override
+    public String adviceBeyondEnd() {
+      return "; to go back to the state of this backup, leave out --deleted";
+    }
+
     @Override
     public long copyState(long revision, SavedKeys target) throws ToolException {
       return BackupFile.read(file, backup -> copy(backup.content(), keys, revision, target));

@@ -1,25 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.incident;
+package io.cairn.operations.undo;
 
 import io.cairn.spi.store.Bytes;
 import java.util.regex.Pattern;
 
 /** The keys that an undo is about. An empty {@code namespace} selects all. */
-record Selection(Bytes prefix, Pattern pattern, String namespace) {
+public record Selection(Bytes prefix, Pattern pattern, String namespace) {
   private static final Bytes REGISTRY = Bytes.utf8("/registry/");
 
-  boolean contains(Bytes key) {
+  public boolean contains(Bytes key) {
     return key.startsWith(prefix)
         && pattern.matcher(key.toUtf8()).find()
         && (namespace.isEmpty() || namespaceOf(key).equals(namespace));
   }
 
-  boolean isWholePrefix() {
+  public boolean isWholePrefix() {
     return pattern.pattern().isEmpty() && namespace.isEmpty();
   }
 
   /** Whether a selected key holds the selected namespace itself. */
-  boolean isNamespace(Bytes key) {
+  public boolean isNamespace(Bytes key) {
     return !namespace.isEmpty() && holdsNamespace(key);
   }
 
