@@ -53,7 +53,7 @@ have() {
 
 # Installs the programs that tests start: from Debian if it has them, otherwise from conda-forge.
 stage_tools() {
-  if ! have chromedriver chromium curl etcd etcdctl gcc haproxy ip jq nft nginx openssl pg_ctlcluster pgbouncer prlimit promtool python3 shellcheck strace xz; then
+  if ! have chromedriver chromium curl etcd etcdctl gcc haproxy ip jq nft nginx openssl pg_ctlcluster pgbouncer pk12util prlimit promtool python3 shellcheck strace xz; then
     # This policy keeps the packages from starting their services.
     if [[ ! -e /usr/sbin/policy-rc.d ]]; then
       printf '#!/bin/sh\nexit 101\n' >"$results/policy-rc.d"
@@ -62,8 +62,8 @@ stage_tools() {
     fi
     step apt-get -qq update
     step env DEBIAN_FRONTEND=noninteractive apt-get -qq --yes install --no-install-recommends chromium \
-      chromium-driver curl etcd-client etcd-server gcc haproxy iproute2 jq libc6-dev nftables nginx-light openssl \
-      pgbouncer postgresql prometheus python3 shellcheck strace util-linux xz-utils >/dev/null
+      chromium-driver curl etcd-client etcd-server gcc haproxy iproute2 jq libc6-dev libnss3-tools nftables nginx-light \
+      openssl pgbouncer postgresql prometheus python3 shellcheck strace util-linux xz-utils >/dev/null
   fi
   have actionlint helm kube-apiserver weed ||
     step micromamba create --quiet --yes --prefix "$conda" --channel conda-forge \

@@ -8,6 +8,7 @@ import io.cairn.apihttp.exchange.HttpResponder;
 import io.cairn.spi.plugin.PluginRegistry;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.StoreService;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
@@ -25,12 +26,20 @@ public record ConsoleEndpoints(StoreService store, PluginRegistry plugins) {
           GetEndpoint.only(new AboutEndpoint(store.maintenance(), plugins));
       case "/console/api/counts" -> GetEndpoint.only(new UsageEndpoints(store.kv())::counts);
       case "/console/api/sizes" -> GetEndpoint.only(new UsageEndpoints(store.kv())::sizes);
-      case "/console/api/inspect" -> GetEndpoint.only(this::inspect);
+      case "/console/api/inspect" -> this::inspect;
       default -> ConsoleFiles.endpoint(path);
     };
   }
 
+  /**
+   * An undo writes, and a browser names the origin of a foreign page only for other methods than
+   * GET.
+   */
   private Exchange inspect(HttpRequest request, HttpResponder response) {
+    if (!request.method().equals(HttpMethod.POST)) {
+      response.refuseMethod("POST");
+      return Exchange.IGNORES_BODY;
+    }
     String question =
         new QueryStringDecoder(request.uri())
             .parameters()

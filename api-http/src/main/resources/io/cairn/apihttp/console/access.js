@@ -1,54 +1,52 @@
 // The Access page: users, roles and permissions.
 
-import {call} from './api.js';
+import {call, checkAuthentication, write} from './api.js';
 import {compare, endOf, fromBase64, read, show, toBase64, ZERO} from './bytes.js';
 import {ask} from './dialog.js';
-import {attempt, badge, el, field, notice, quiet, table} from './page.js';
+import {attempt, badge, button, el, field, notice, quiet, table} from './page.js';
 
 export function accessPage() {
   const place = el('div', {}, quiet('Loading …'));
-  const act = (action) => () => attempt(async () => {
+  const act = (action) => async () => {
     if (await action() !== null) {
+      await checkAuthentication();
       await load();
     }
-  });
+  };
   /** Shows a grant with a button that revokes it. */
-  const revocable = (text, what, revoke) => el('div', {class: 'key'}, text, ' ', el('button', {
-    class: 'small danger',
-    'aria-label': `Revoke ${what}`,
-    title: `Revoke ${what}`,
-    onclick: act(() => ask('Revoke', [], 'Revoke', {text: `Revoke ${what}?`, act: revoke, danger: true})),
-  }, '×'));
+  const revocable = (text, what, revoke) => el('div', {class: 'key'}, text, ' ', button('×',
+    act(() => ask('Revoke', [], 'Revoke', {text: `Revoke ${what}?`, act: revoke, danger: true})),
+    {class: 'small danger', 'aria-label': `Revoke ${what}`, title: `Revoke ${what}`}));
   const load = async () => {
     const [{enabled = false}, {users = []}, {roles = []}] = await Promise.all(
-      ['auth/status', 'auth/user/list', 'auth/role/list'].map((path) => call(path)));
+      ['auth/status', 'auth/user/list', 'auth/role/list'].map((path) => call(path, {}, {needsLeader: true})));
     const userRows = await Promise.all(users.map(async (name) => {
       const granted = (await call('auth/user/get', {name})).roles ?? [];
-      const grants = granted.map((role) => revocable(role, `the role ${role} from ${name}`, () => call('auth/user/revoke', {name, role})));
+      const grants = granted.map((role) => revocable(role, `the role ${role} from ${name}`, () => write('auth/user/revoke', {name, role})));
       return [name, grants, el('div', {class: 'line'},
-        el('button', {onclick: act(() => grantRole(name, roles))}, 'Grant role'),
-        el('button', {onclick: act(() => changePassword(name))}, 'New password'),
-        el('button', {class: 'danger', onclick: act(() => remove('user', name, {name}))}, 'Delete'))];
+        button('Grant role', act(() => grantRole(name, roles))),
+        button('New password', act(() => changePassword(name))),
+        button('Delete', act(() => remove('user', name, {name})), {class: 'danger'}))];
     }));
     const roleRows = await Promise.all(roles.map(async (role) => {
       const permissions = (await call('auth/role/get', {role})).perm ?? [];
       const grants = permissions.map((permission) => revocable(describe(permission), `"${describe(permission)}" from ${role}`, () =>
-        call('auth/role/revoke', {role, key: permission.key, range_end: permission.range_end})));
+        write('auth/role/revoke', {role, key: permission.key, range_end: permission.range_end})));
       // The permissions of the role root are built in.
       return [role, role === 'root' ? 'read and write all keys, and administer the cluster' : grants, el('div', {class: 'line'},
-        role === 'root' ? null : el('button', {onclick: act(() => grantPermission(role))}, 'Grant permission'),
-        el('button', {class: 'danger', onclick: act(() => remove('role', role, {role}))}, 'Delete'))];
+        role === 'root' ? null : button('Grant permission', act(() => grantPermission(role))),
+        button('Delete', act(() => remove('role', role, {role})), {class: 'danger'}))];
     }));
     place.replaceChildren(
       el('div', {class: 'line'},
         enabled ? badge('Authentication is on', 'good') : badge('Authentication is off', 'warning'),
         enabled ? 'Clients must log in.' : 'Every client may do everything.',
         el('span', {class: 'space'}),
-        el('button', {class: enabled && 'danger', onclick: act(() => toggle(enabled))}, enabled ? 'Disable' : 'Enable')),
+        button(enabled ? 'Disable' : 'Enable', act(() => toggle(enabled)), {class: enabled && 'danger'})),
       el('h2', {}, 'Users'), users.length ? table(['User', 'Roles', ''], userRows) : '',
-      el('p', {}, el('button', {onclick: act(addUser)}, 'New user')),
+      el('p', {}, button('New user', act(addUser))),
       el('h2', {}, 'Roles'), roles.length ? table(['Role', 'May', ''], roleRows) : '',
-      el('p', {}, el('button', {onclick: act(addRole)}, 'New role')));
+      el('p', {}, button('New role', act(addRole))));
   };
   attempt(() => load().catch((error) => {
     if (!error.denied) {
@@ -81,7 +79,7 @@ function toggle(enabled) {
     ? 'Every client will be able to read, change and delete everything.'
     : 'Clients will have to log in. The user root must exist and have the role root.';
   return ask(`${enabled ? 'Disable' : 'Enable'} authentication`, [], enabled ? 'Disable' : 'Enable', {
-    text, act: () => call(enabled ? 'auth/disable' : 'auth/enable'), danger: enabled,
+    text, act: () => write(enabled ? 'auth/disable' : 'auth/enable'), danger: enabled,
   });
 }
 
@@ -89,33 +87,36 @@ function addUser() {
   return ask('New user', [
     field('Name', {name: 'name', required: true, autocomplete: 'off'}),
     field('Password', {name: 'password', type: 'password', required: true, autocomplete: 'new-password'}),
-  ], 'Add', {act: (data) => call('auth/user/add', Object.fromEntries(data))});
+  ], 'Add', {act: (data) => write('auth/user/add', Object.fromEntries(data))});
 }
 
 function addRole() {
   return ask('New role', [field('Name', {name: 'name', required: true})], 'Add',
-    {act: (data) => call('auth/role/add', Object.fromEntries(data))});
+    {act: (data) => write('auth/role/add', Object.fromEntries(data))});
 }
 
 function changePassword(name) {
   return ask(`New password of ${name}`, [
     field('Password', {name: 'password', type: 'password', required: true, autocomplete: 'new-password'}),
-  ], 'Change', {act: (data) => call('auth/user/changepw', {name, password: data.get('password')})});
+  ], 'Change', {act: (data) => write('auth/user/changepw', {name, password: data.get('password')})});
+}
+
+/** A selection of a privilege, in which the user must choose. */
+function privilege(label, name, choices) {
+  return el('p', {class: 'field'}, el('label', {}, label, el('select', {name, required: true},
+    el('option', {value: ''}, 'Choose …'), choices.map(([value, text]) => el('option', {value}, text)))));
 }
 
 function grantRole(user, roles) {
-  return ask(`Grant a role to ${user}`, [
-    el('p', {class: 'field'}, el('label', {}, 'Role',
-      el('select', {name: 'role'}, roles.map((role) => el('option', {value: role}, role))))),
-  ], 'Grant', {act: (data) => call('auth/user/grant', {user, role: data.get('role')})});
+  // The role root can be granted without having been created.
+  const choices = [...new Set([...roles, 'root'])].map((role) => [role, role]);
+  return ask(`Grant a role to ${user}`, [privilege('Role', 'role', choices)], 'Grant',
+    {act: (data) => write('auth/user/grant', {user, role: data.get('role')})});
 }
 
 function grantPermission(name) {
   return ask(`Grant a permission to ${name}`, [
-    el('p', {class: 'field'}, el('label', {}, 'May', el('select', {name: 'type'},
-      el('option', {value: 'READ'}, 'read'),
-      el('option', {value: 'WRITE'}, 'write'),
-      el('option', {value: 'READWRITE'}, 'read and write')))),
+    privilege('May', 'type', [['READ', 'read'], ['WRITE', 'write'], ['READWRITE', 'read and write']]),
     field('Key', {name: 'key', size: 40}),
     el('p', {}, el('label', {}, el('input', {type: 'checkbox', name: 'prefix'}), 'and all keys that begin with it')),
   ], 'Grant', {act: (data) => grant(name, data)});
@@ -125,9 +126,9 @@ function grant(name, data) {
   const key = read(data.get('key'));
   const all = data.get('prefix') !== null;
   if (key.length === 0 && !all) {
-    throw new Error('Nothing was granted: enter a key, or choose the prefix option to grant all keys.');
+    throw new Error('enter a key, or choose the prefix option to grant all keys.');
   }
-  return call('auth/role/grant', {name, perm: {
+  return write('auth/role/grant', {name, perm: {
     permType: data.get('type'),
     key: toBase64(key.length ? key : ZERO),
     range_end: all ? toBase64(key.length ? endOf(key) : ZERO) : '',
@@ -136,7 +137,7 @@ function grant(name, data) {
 
 async function remove(kind, name, request) {
   const text = `Delete the ${kind} ${name}?`;
-  const deleted = await ask('Delete', [], 'Delete', {text, act: () => call(`auth/${kind}/delete`, request), danger: true});
+  const deleted = await ask('Delete', [], 'Delete', {text, act: () => write(`auth/${kind}/delete`, request), danger: true});
   if (deleted !== null) {
     notice(`Deleted ${name}.`);
   }

@@ -11,7 +11,17 @@ const RESPONSE_BYTES_MAX = 1000000;
 /** Longer keys do not fit into the path of a request, where each byte takes three characters. */
 const PATH_KEY_BYTES_MAX = 20000;
 
+const WRITE_MILLIS_MAX = 30000;
+
+/** The gRPC codes of a request that the store has refused. After any other error, a write may have been applied. */
+const REFUSALS = [3, 5, 6, 7, 8, 9, 11, 12, 16];
+
+/** The messages that are exceptions to `REFUSALS`. */
+const REFUSED_AT_ONCE = /^etcdserver: no leader/;
+const FAILED_LATE = /^cairn: (?:too many large responses|the request was executed)/;
+
 const NO_LEADER = 'The member has no leader. If this lasts longer than a few seconds, the Cluster page shows why.';
+const TIMED_OUT = 'The request timed out, and the Cluster page may show why.';
 const NO_SESSION = 'You are not logged in, or your session has expired.';
 
 /** Maps the prefix of an error message to the flag that `StoreError` sets and to the message for the user. */
@@ -23,12 +33,11 @@ const ERRORS = {
   'etcdserver: authentication failed, invalid user ID or password': [null, 'The user name or the password is wrong.'],
   'etcdserver: no leader': ['leaderless', NO_LEADER],
   'etcdserver: leader changed': ['leaderless', NO_LEADER],
-  'etcdserver: request timed out': ['timedOut',
-    'The request timed out, and the Cluster page may show why. If it was a change, it may still have been applied, so check before you repeat it.'],
+  'etcdserver: request timed out': ['timedOut', TIMED_OUT],
+  'context deadline exceeded': ['timedOut', TIMED_OUT],
   'etcdserver: mvcc: required revision has been compacted': ['compacted', 'This revision has been compacted.'],
   'etcdserver: requested lease not found': ['ended', 'The lease has expired or was revoked.'],
-  'etcdserver: mvcc: database space exceeded': ['full', 'The storage quota is full. The Cluster page shows what to do.'],
-  'cairn: the key index has reached its memory limit': ['full'],
+  'etcdserver: mvcc: database space exceeded': [null, 'The storage quota is full. The Cluster page shows what to do.'],
   'etcdserver: request is too large': [null, 'The request is larger than --max-request-bytes allows.'],
   'etcdserver: too many requests': [null, 'The member is overloaded. Try again in a moment.'],
   'etcdserver: rpc not supported for learner': [null, 'A learner does not serve this request. Use the console of another member.'],
@@ -36,14 +45,15 @@ const ERRORS = {
 
 let loginRequired = false;
 
-/** An error that a member returned. It has the flags of `ERRORS`. */
+/** An error that a member returned. It has the flags of `ERRORS`, and `isRefusal` if the request had no effect. */
 export class StoreError extends Error {
-  constructor({message = '', code}) {
+  constructor({message = '', code, status}) {
     // Strip the gRPC prefix from watch errors.
     const text = message.replace(/^rpc error: code = \w+ desc = /, '');
     const [flag, meaning] = ERRORS[Object.keys(ERRORS).find((start) => text.startsWith(start))] ?? [];
     super(meaning ?? (text || 'The store gave no reason.'));
     this.code = code;
+    this.isRefusal = REFUSED_AT_ONCE.test(text) || ((REFUSALS.includes(code) || status < 500) && !FAILED_LATE.test(text));
     if (flag) {
       this[flag] = true;
     }
@@ -76,11 +86,19 @@ export async function logIn(name, password) {
   dispatchEvent(new Event('session'));
 }
 
-export function logOut() {
+export function logOut({isRequired = true} = {}) {
   sessionStorage.removeItem(TOKEN);
   sessionStorage.removeItem(USER);
-  loginRequired = true;
+  loginRequired = isRequired;
   dispatchEvent(new Event('session'));
+}
+
+/** Ends the login, or the need for one, if authentication has been turned off. The member then serves a request without a token. */
+export async function checkAuthentication() {
+  // A member that does not respond is reported elsewhere.
+  if ((loginRequired || user() !== null) && await fetch('/console/api/member').then(({ok}) => ok, () => false)) {
+    logOut({isRequired: false});
+  }
 }
 
 /**
@@ -88,9 +106,12 @@ export function logOut() {
  * @param member the client URL of a member; empty for the one that served this page
  * @throws StoreError if the member refuses
  */
-async function send(member, path, {headers, ...options}) {
+async function send(member, path, {headers, needsLeader, ...options}) {
   const token = sessionStorage.getItem(TOKEN);
-  const sent = fetch(member + path, {...options, headers: {...headers, ...token && {Authorization: token}}});
+  const sent = fetch(member + path, {
+    ...options,
+    headers: {...headers, ...token && {Authorization: token}, ...needsLeader && {'Grpc-Metadata-Hasleader': 'true'}},
+  });
   const response = await connected(sent, 'The member does not respond.');
   if (response.ok) {
     return response;
@@ -107,7 +128,7 @@ async function send(member, path, {headers, ...options}) {
 /** The gateway reports errors in JSON, and the other endpoints in plain text. A proxy may respond with an HTML error page. */
 function errorOf(body, response) {
   if (response.headers.get('Content-Type')?.startsWith('text/plain') && !body.startsWith('{')) {
-    return new StoreError({message: body.trim()});
+    return new StoreError({message: body.trim(), status: response.status});
   }
   const refusal = parsed(body, response);
   return new StoreError(typeof refusal.error === 'object' ? refusal.error : refusal);
@@ -130,8 +151,8 @@ async function connected(operation, message = 'The connection to the member was 
   }
 }
 
-function post(member, path, body, signal, headers = {}) {
-  return send(member, `/v3/${path}`, {method: 'POST', headers: {'Content-Type': 'application/json', ...headers}, body, signal});
+function post(member, path, body, signal, needsLeader) {
+  return send(member, `/v3/${path}`, {method: 'POST', headers: {'Content-Type': 'application/json'}, body, signal, needsLeader});
 }
 
 /**
@@ -141,19 +162,33 @@ function post(member, path, body, signal, headers = {}) {
  * @param needsLeader whether a member without a leader refuses at once instead of waiting for one
  */
 export async function call(path, body = {}, {member = '', signal, bytesMax = RESPONSE_BYTES_MAX, needsLeader = false} = {}) {
-  const response = await post(member, path, JSON.stringify(body), signal, needsLeader ? {'Grpc-Metadata-Hasleader': 'true'} : {});
+  const response = await post(member, path, JSON.stringify(body), signal, needsLeader);
   return parsed(await boundedText(response, bytesMax), response);
 }
 
+/** Runs a request that changes the store. Its error has `isWrite`, and `isUnknown` if the change may have been applied. */
+export async function writing(request) {
+  try {
+    return await request(AbortSignal.timeout(WRITE_MILLIS_MAX));
+  } catch (error) {
+    throw Object.assign(error, {isWrite: true, isUnknown: !error.isRefusal});
+  }
+}
+
+/** Like `call`, for a change. Leaving the page does not cancel it, and its whole response is read. */
+export function write(path, body) {
+  return writing((signal) => call(path, body, {signal, bytesMax: Infinity, needsLeader: true}));
+}
+
 /** Gets `/console/api/<path>`, which serves what etcd's API lacks. */
-export async function get(path, parameters, {member = '', signal} = {}) {
-  const response = await send(member, `/console/api/${path}?${new URLSearchParams(parameters)}`, {signal});
+export async function get(path, parameters, {member = '', ...options} = {}) {
+  const response = await send(member, `/console/api/${path}?${new URLSearchParams(parameters)}`, options);
   return parsed(await connected(response.text()), response);
 }
 
 /** Asks the member one of the questions that `cairnutl` asks, such as `Top`. */
-export function inspect(ask, fields, signal) {
-  return get('inspect', {question: JSON.stringify({ask, ...fields})}, {signal});
+export function inspect(ask, fields, options) {
+  return get('inspect', {question: JSON.stringify({ask, ...fields})}, {...options, method: 'POST'});
 }
 
 /** The metrics of a member in Prometheus' text format. They need no token, which saves a CORS preflight. */

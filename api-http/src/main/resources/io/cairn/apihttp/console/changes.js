@@ -1,10 +1,10 @@
 // The Changes page, which shows writes as they happen.
 
+import {addressOf, go, here, keyLink, remember} from './address.js';
 import {StoreError, stream, user} from './api.js';
 import {asText, fromBase64, read} from './bytes.js';
-import {counted} from './format.js';
-import {keyLink} from './list.js';
-import {attempt, badge, el, row, table} from './page.js';
+import {counted, number} from './format.js';
+import {badge, el, form, pause, row, table} from './page.js';
 import {isRestricted, prefixRange, readable, wire} from './ranges.js';
 import {forms} from './value.js';
 
@@ -20,100 +20,120 @@ const PREVIEW_BASE64 = 2000;
 /** The gRPC code of a member that is stopping or has no leader. */
 const UNAVAILABLE = 14;
 
+/** The option `from` of the URL is the revision of the oldest row, so that the page can show its rows again. */
 export function changesPage(address, signal) {
   const changes = table(HEADINGS, []);
   changes.classList.add('changes');
   const list = changes.querySelector('tbody');
   const prefix = el('input', {type: 'search', value: address, placeholder: 'Prefix (empty for all keys)', 'aria-label': 'Prefix'});
-  const status = el('p', {class: 'quiet'});
-  const pause = el('button', {
-    type: 'button',
-    'aria-pressed': 'false',
-    onclick: () => pause.setAttribute('aria-pressed', String(pause.getAttribute('aria-pressed') === 'false')),
-  }, 'Pause');
+  const status = el('p', {class: 'quiet'}, 'Starting …');
+  const gap = el('p', {class: 'bad'});
+  const hold = el('button', {type: 'button', 'aria-pressed': 'false', onclick: () => { hold.ariaPressed = String(hold.ariaPressed === 'false'); }}, 'Pause');
+  const from = /^\d{1,18}$/.test(here().options.from) ? BigInt(here().options.from) : 0n;
   let arrived = [];
   let count = 0;
   let scope = '';
-  let running;
+  const showCount = () => {
+    status.textContent = count === 0 ? `Waiting for changes${scope} …`
+      : counted(count, 'change') + scope + (count > ROWS_MAX ? `, of which the newest ${number(ROWS_MAX)} are shown` : '');
+  };
   const start = async () => {
-    running?.abort();
-    running = new AbortController();
-    const mine = AbortSignal.any([signal, running.signal]);
-    list.replaceChildren();
-    arrived = [];
-    count = 0;
-    status.textContent = 'Starting …';
-    const bounds = prefixRange(read(prefix.value));
+    const bounds = prefixRange(read(address));
     const ranges = await readable(bounds);
-    mine.throwIfAborted();
     scope = isRestricted(ranges, bounds) ? ` of the keys that ${user()} may read` : '';
     if (ranges.length === 0) {
       status.textContent = `${user()} may not read any key with this prefix.`;
       return;
     }
-    await watch(ranges, mine, {
-      started: () => { status.textContent = `Waiting for changes${scope} …`; },
+    await watch(ranges, from, signal, {
+      started: (revision) => {
+        remember(signal, {from: here().options.from ?? revision});
+        showCount();
+      },
       broken: (error) => { status.textContent = `${error.message} Trying again …`; },
-      changed: (events) => {
-        const time = new Date().toLocaleTimeString();
+      skipped: (text, revision) => {
+        gap.textContent = text;
+        remember(signal, {from: revision});
+      },
+      changed: (events, liveFrom) => {
+        const now = new Date().toLocaleTimeString();
         count += events.length;
-        arrived = [...arrived, ...events.slice(-ROWS_MAX).map((event) => ({...event, time}))].slice(-ROWS_MAX);
+        const timed = events.slice(-ROWS_MAX).map((event) => ({...event, time: BigInt(event.kv.mod_revision) < liveFrom ? 'earlier' : now}));
+        arrived = [...arrived, ...timed].slice(-ROWS_MAX);
       },
     });
   };
-  const run = () => attempt(() => start().catch((error) => {
-    if (error.name !== 'AbortError') {
-      status.textContent = 'Later changes are not shown.';
-    }
-    throw error;
-  }));
   // Render on a timer, because the store may change far more often than the page can be rendered.
   const timer = setInterval(() => {
-    if (arrived.length > 0 && pause.getAttribute('aria-pressed') === 'false') {
+    if (arrived.length > 0 && hold.ariaPressed === 'false') {
       add(arrived, list);
       arrived = [];
-      status.textContent = counted(count, 'change') + scope;
+      showCount();
+      if (count > ROWS_MAX) {
+        remember(signal, {from: list.lastElementChild.cells[1].textContent});
+      }
     }
   }, RENDER_MILLIS);
   signal.addEventListener('abort', () => clearInterval(timer));
-  run();
+  start().catch((error) => {
+    status.textContent = `Later changes are not shown. ${error.message} Press Watch to begin again.`;
+  });
   return el('div', {},
     el('h1', {}, 'Changes'),
-    el('form', {class: 'line', onsubmit: (event) => { event.preventDefault(); run(); }}, prefix, el('button', {}, 'Watch'), pause),
+    form(() => go(addressOf('changes', prefix.value)), {class: 'line'}, prefix, el('button', {}, 'Watch'), hold),
+    gap,
     status,
     changes);
 }
 
-/** Watches ranges on one stream. After a broken connection, each watcher resumes at its next revision, so no change is missed. */
-async function watch(ranges, signal, {started, broken, changed}) {
-  const nextRevisions = ranges.map(() => 0n);
-  while (true) {
-    try {
-      const requests = ranges.map((range, at) =>
-        ({create_request: {...wire(range), watch_id: at + 1, start_revision: String(nextRevisions[at])}}));
-      let created = 0;
-      for await (const message of stream('watch', requests, signal)) {
-        if (message.canceled) {
-          throw new StoreError({message: message.cancel_reason || 'The store has cancelled the watch.'});
+/**
+ * Watches ranges on one stream, from a revision or, for 0, from now on. After a broken connection, each watcher resumes at its
+ * next revision. If the store lacks that, `skipped` receives the reason and the revision at which the watch goes on.
+ */
+async function watch(ranges, from, signal, {started, broken, skipped, changed}) {
+  let nextRevisions = ranges.map(() => from);
+  const connect = async () => {
+    const requests = ranges.map((range, at) => ({create_request: {...wire(range), watch_id: at + 1, start_revision: String(nextRevisions[at])}}));
+    let created = 0;
+    let liveFrom = 0n;
+    for await (const message of stream('watch', requests, signal)) {
+      const at = message.watch_id - 1;
+      if (message.compact_revision > 0) {
+        const oldest = BigInt(message.compact_revision);
+        skipped(`The revisions ${nextRevisions[at]} to ${oldest - 1n} have been compacted. If they changed these keys, that is not shown.`, oldest);
+        nextRevisions = nextRevisions.map((next) => next < oldest ? oldest : next);
+        return;
+      }
+      if (message.canceled) {
+        throw new StoreError({message: message.cancel_reason || 'The store has cancelled the watch.'});
+      }
+      if (message.events) {
+        nextRevisions[at] = BigInt(message.events.at(-1).kv.mod_revision) + 1n;
+        changed(message.events, liveFrom);
+      } else if (message.created) {
+        liveFrom = BigInt(message.header.revision) + 1n;
+        if (nextRevisions[at] > liveFrom) {
+          skipped(`The member is at revision ${liveFrom - 1n}, before the changes that were shown. It is catching up, or has been restored.`, liveFrom);
+          nextRevisions = ranges.map(() => liveFrom);
+          return;
         }
-        const at = message.watch_id - 1;
-        if (message.events) {
-          nextRevisions[at] = BigInt(message.events.at(-1).kv.mod_revision) + 1n;
-          changed(message.events);
-        } else if (message.created) {
-          nextRevisions[at] ||= BigInt(message.header.revision) + 1n;
-          if (++created === ranges.length) {
-            started();
-          }
+        nextRevisions[at] ||= liveFrom;
+        if (++created === ranges.length) {
+          started(nextRevisions[0]);
         }
       }
+    }
+  };
+  while (true) {
+    try {
+      await connect();
     } catch (error) {
       signal.throwIfAborted();
       if (error instanceof StoreError && error.code !== UNAVAILABLE) {
         throw error;
       }
       broken(error);
-      await new Promise((resolve) => setTimeout(resolve, RETRY_MILLIS));
+      await pause(RETRY_MILLIS);
     }
   }
 }

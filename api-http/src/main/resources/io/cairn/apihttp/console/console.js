@@ -1,18 +1,19 @@
-// Selects the page to show, and keeps the header current.
+// Selects the page to show, and keeps the header current. A page ends with its `signal`, at the latest when the login ends.
 
-import {logOut, needsLogin, user} from './api.js';
-import {holdsText, leaveDialogs} from './dialog.js';
-import {attempt, badge, el, notice, update} from './page.js';
 import {accessPage} from './access.js';
+import {go, here} from './address.js';
+import {checkAuthentication, logOut, needsLogin, user} from './api.js';
 import {changesPage} from './changes.js';
 import {diagnose, verdict} from './diagnosis.js';
+import {closeIdleDialogs, hasBusyDialog} from './dialog.js';
 import {keysPage} from './keys.js';
 import {leasesPage} from './leases.js';
 import {loadPage} from './load.js';
 import {loginDialog, loginPage} from './login.js';
 import {forgetNames, latest, refresh} from './monitor.js';
 import {overviewPage} from './overview.js';
-import {transactionPage} from './transaction.js';
+import {attempt, badge, el, notice, update} from './page.js';
+import {hasUnsentTransaction, transactionPage} from './transaction.js';
 import {undoPage} from './undo.js';
 
 const PAGES = {
@@ -29,52 +30,67 @@ const PAGES = {
 const links = Object.entries(PAGES).map(([page, [label]]) => el('a', {
   href: '#' + page,
   // A link to the current URL fires no `hashchange` event, but the user expects the page to reload.
-  onclick: ({currentTarget}) => currentTarget.hash === location.hash && show(),
+  onclick: ({currentTarget}) => currentTarget.hash === location.hash && go(location.hash),
 }, label));
 const view = document.getElementById('view');
 let left = new AbortController();
 let showsLogin = false;
 
-/** Builds the page for the current address. */
-function show(keepsNotice = false) {
+/** The user to whom the typed text in this document belongs. */
+let owner = user();
+
+/** Ends the page, and builds that of the current address. A dialog with unsaved text or a running action ends first. */
+async function show() {
+  notice('');
   left.abort();
   left = new AbortController();
-  const [name, ...rest] = location.hash.slice(1).split('/');
-  const chosen = Object.hasOwn(PAGES, name) ? name : 'cluster';
+  const {signal} = left;
   showsLogin = needsLogin();
+  const hadFocus = view.contains(document.activeElement);
+  const busy = closeIdleDialogs();
+  if (busy.length > 0) {
+    view.replaceChildren();
+    await Promise.all(busy);
+    if (signal.aborted) {
+      return;
+    }
+  }
+  const {page, subject} = here();
+  const chosen = Object.hasOwn(PAGES, page) ? page : 'cluster';
   const [title, build] = showsLogin ? ['Log in', loginPage] : PAGES[chosen];
   document.title = `${title} – Cairn`;
   document.body.classList.toggle('anonymous', showsLogin);
-  if (!keepsNotice) {
-    notice('');
-  }
   links.forEach((link) => {
     link.ariaCurrent = link.hash === '#' + chosen ? 'page' : null;
   });
-  const hadFocus = view.contains(document.activeElement);
-  view.replaceChildren(build(decoded(rest.join('/')), left.signal));
+  view.replaceChildren(build(subject, signal));
   if (showsLogin) {
     view.querySelector('input').focus();
   } else if (hadFocus) {
     view.focus({preventScroll: true});
   }
+  checkAuthentication();
 }
 
-/** An address that the user typed may contain a percent sign that is not an escape. */
-function decoded(address) {
-  try {
-    return decodeURIComponent(address);
-  } catch {
-    return address;
+/** Loads the document again, which removes everything that a user has seen or typed. */
+function forgetUser() {
+  removeEventListener('beforeunload', protectText);
+  left.abort();
+  document.body.replaceChildren();
+  location.reload();
+}
+
+function protectText(event) {
+  if (hasBusyDialog() || hasUnsentTransaction()) {
+    event.preventDefault();
   }
 }
 
 function showSession() {
-  // The reload removes everything that the user has seen or typed.
   const leave = () => {
     logOut();
     forgetNames();
-    location.reload();
+    forgetUser();
   };
   update(document.getElementById('session'), user() === null ? '' : el('button', {onclick: leave}, `Log out ${user()}`));
 }
@@ -85,33 +101,32 @@ function showHealth() {
   update(document.getElementById('health'), state ? el('a', {href: '#cluster'}, badge(label, tone)) : '');
 }
 
-addEventListener('hashchange', async () => {
-  const wasEditing = holdsText();
-  await leaveDialogs();
-  show(wasEditing);
-});
-addEventListener('beforeunload', (event) => {
-  if (holdsText()) {
-    event.preventDefault();
+addEventListener('hashchange', show);
+addEventListener('beforeunload', protectText);
+addEventListener('session', () => {
+  if (user() !== null && owner !== null && user() !== owner) {
+    forgetUser();
+    return;
   }
-});
-addEventListener('session', async () => {
+  owner = user() ?? owner;
   showSession();
-  // A dialog with unsaved text offers its own login, so that the user can continue there.
-  if (needsLogin() !== showsLogin && !holdsText()) {
-    await leaveDialogs();
+  if (needsLogin() !== showsLogin) {
     show();
   }
   if (!needsLogin()) {
     refresh();
   }
 });
-addEventListener('login', () => attempt(loginDialog));
+addEventListener('login', () => attempt(() => loginDialog(owner)));
 addEventListener('cluster', () => {
   showHealth();
-  if (needsLogin() !== showsLogin && !holdsText()) {
-    show();
+  if (showsLogin) {
+    checkAuthentication();
   }
+});
+document.querySelector('.skip').addEventListener('click', (event) => {
+  event.preventDefault(); // The fragment of the URL names the page.
+  view.focus();
 });
 document.getElementById('pages').append(...links);
 showSession();

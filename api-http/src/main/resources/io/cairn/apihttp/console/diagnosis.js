@@ -1,9 +1,9 @@
 // Derives the cluster's problems, and their remedies, from the result of a poll.
 
+import {keyAddress} from './address.js';
 import {StoreError, user} from './api.js';
 import {show, startsWith} from './bytes.js';
 import {counted, duration, hexId, latency, percent, size} from './format.js';
-import {keyAddress} from './list.js';
 import {mean} from './metrics.js';
 
 /** The console warns about the quota earlier than the alert rules do. The other thresholds match those rules. */

@@ -1,37 +1,50 @@
-// Modal dialogs that keep the user's input until it is saved or discarded.
+// Modal dialogs. They keep the user's input until it is saved or discarded, and stay open until their action has an outcome.
 
-import {el} from './page.js';
+import {el, outcomeOf} from './page.js';
 
 /** The open dialogs, each with a promise that resolves when it closes. */
 const dialogs = new Map();
 
-/** Thrown by an action that needs a second confirmation. */
-export class Doubt extends Error {}
+/** Thrown by an action that needs a second confirmation. If the user gives it, `accept` is called, and the action runs again. */
+export class Doubt extends Error {
+  constructor(message, accept) {
+    super(message);
+    this.accept = accept;
+  }
+}
 
 /**
- * Shows a dialog. If the action fails, the dialog shows the error and stays open.
- * @param text what the user should know before confirming
- * @param act receives the form's data, and whether the user has confirmed a `Doubt`
- * @param failed the prefix of an error message
+ * Shows a dialog. If the action fails, the dialog shows the outcome and stays open.
+ * @param text what the user should know before confirming. A function reads it from the store, and does so again before the action
+ * @param act receives the form's data
+ * @param failed what to say of an action that was not done
  * @param danger whether the action destroys something
  * @returns the result of the action, or null if the user cancelled
  */
-export function ask(title, fields, confirm, {text = '', act = (data) => data, failed = '', danger = false} = {}) {
+export async function ask(title, fields, confirm, {text = '', act, failed, danger = false}) {
+  const statement = el('p', {}, typeof text === 'function' ? await text() : text);
   const message = el('p', {class: 'bad', role: 'alert'});
   // Cancel must not be a submit button, because Enter in a field presses the first submit button.
   const cancel = el('button', {type: 'button', onclick: () => leave()}, 'Cancel');
   const confirmed = el('button', {value: 'yes', class: danger ? 'main danger' : 'main'}, confirm);
   const form = el('form', {onsubmit: (event) => { event.preventDefault(); submit(); }, oninput: () => say('')},
-    el('h1', {}, title),
-    text ? el('p', {}, text) : null,
-    fields,
-    message,
-    el('div', {class: 'line'}, cancel, confirmed));
-  const dialog = el('dialog', {'aria-label': title, oncancel: (event) => { event.preventDefault(); leave(); }}, form);
-  const typed = () => Array.from(form.querySelectorAll('textarea'), ({value}) => value).join();
+    el('h1', {}, title), text ? statement : null, fields, message, el('div', {class: 'line'}, cancel, confirmed));
+  // A browser lets a page refuse only the first Escape as `cancel`.
+  const escape = (event) => {
+    if (event.type === 'cancel' || event.key === 'Escape') {
+      event.preventDefault();
+      leave();
+    }
+  };
+  const dialog = el('dialog', {'aria-label': title, oncancel: escape, onkeydown: escape}, form);
+  const inputs = () => [...form.querySelectorAll('textarea, input')];
+  const typed = () => JSON.stringify(inputs().map(({value}) => value));
   const before = typed();
   let result = null;
+  let doubt = null;
+  let isRunning = false;
   const say = (...parts) => {
+    doubt = null;
     message.replaceChildren(...parts);
     cancel.textContent = 'Cancel';
     confirmed.textContent = confirm;
@@ -41,32 +54,60 @@ export function ask(title, fields, confirm, {text = '', act = (data) => data, fa
     confirmed.focus(); // The user continues here after logging in.
     dispatchEvent(new Event('login'));
   };
-  const submit = async () => {
-    if (result !== null) {
-      return; // The action is already in flight.
+  const setRunning = (running) => {
+    isRunning = running;
+    confirmed.ariaBusy = running ? 'true' : null;
+    cancel.ariaDisabled = running ? 'true' : null;
+    inputs().filter((input) => !input.dataset.fixed).forEach((input) => {
+      input.readOnly = running;
+    });
+  };
+  const restate = async () => {
+    const now = await text();
+    if (now !== statement.textContent) {
+      statement.textContent = now;
+      throw new Doubt('the facts have changed. Read the text again.');
     }
-    const insists = confirmed.textContent !== confirm;
+  };
+  const submit = async () => {
+    if (isRunning) {
+      return;
+    }
+    const insisted = doubt;
     say('');
+    setRunning(true);
     try {
-      result = Promise.resolve(act(new FormData(form), insists));
-      await result;
+      insisted?.accept?.();
+      if (typeof text === 'function' && !insisted) {
+        await restate();
+      }
+      result = await act(new FormData(form));
       dialog.close();
     } catch (error) {
-      result = null;
-      say(failed + error.message, ' ', error.needsLogin ? el('button', {type: 'button', onclick: logIn}, 'Log in') : '');
+      say(outcomeOf(error, failed), ' ', error.needsLogin ? el('button', {type: 'button', onclick: logIn}, 'Log in') : '');
       if (error instanceof Doubt) {
+        doubt = error;
         confirmed.textContent = `${confirm} anyway`;
+      } else if (error.isUnknown) {
+        cancel.textContent = 'Close';
       }
+    } finally {
+      setRunning(false);
     }
   };
   const leave = () => {
-    if (typed() === before || cancel.textContent !== 'Cancel') {
+    if (isRunning) {
+      say('The request has been sent, and cannot be cancelled.');
+    } else if (typed() === before || cancel.textContent === 'Discard') {
       dialog.close();
     } else {
-      say('Your text has not been saved.');
+      say(cancel.textContent === 'Close' ? 'Your text may not have been saved.' : 'Your text has not been saved.');
       cancel.textContent = 'Discard';
     }
   };
+  inputs().filter(({readOnly}) => readOnly).forEach((input) => {
+    input.dataset.fixed = 'true';
+  });
   document.body.append(dialog);
   dialog.showModal();
   const closed = new Promise((resolve) => {
@@ -76,21 +117,21 @@ export function ask(title, fields, confirm, {text = '', act = (data) => data, fa
       resolve(result);
     };
   });
-  dialogs.set(dialog, {closed, isEdited: () => typed() !== before});
+  dialogs.set(dialog, {closed, isBusy: () => dialog.open && (isRunning || typed() !== before)});
   return closed;
 }
 
-/** Whether a dialog has unsaved text. */
-export function holdsText() {
-  return Array.from(dialogs.values()).some(({isEdited}) => isEdited());
+/** Whether a dialog has unsaved text or a running action. */
+export function hasBusyDialog() {
+  return [...dialogs.values()].some(({isBusy}) => isBusy());
 }
 
-/** Closes the dialogs of the previous page. A dialog with unsaved text stays until the user closes it. */
-export async function leaveDialogs() {
-  for (const [dialog, {closed, isEdited}] of dialogs) {
-    if (!isEdited()) {
+/** Closes the dialogs that are not busy, and returns for each of the others a promise that resolves when it closes. */
+export function closeIdleDialogs() {
+  for (const [dialog, {isBusy}] of dialogs) {
+    if (!isBusy()) {
       dialog.close();
     }
-    await closed.catch(() => {}); // The page that opened the dialog reports its error.
   }
+  return [...dialogs].filter(([dialog]) => dialog.open).map(([, {closed}]) => closed);
 }

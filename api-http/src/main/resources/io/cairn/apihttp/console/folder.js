@@ -1,10 +1,10 @@
 // The summary of a folder: its size, the entries that take the most space and writes, and the actions on all of its keys.
 
-import {call} from './api.js';
+import {addressOf, go, keyAddress, keyLink} from './address.js';
+import {user, write} from './api.js';
 import {show} from './bytes.js';
 import {ask} from './dialog.js';
 import {counted, percent, size} from './format.js';
-import {keyAddress, keyLink, undoAddress} from './list.js';
 import {bar, button, download, el, field, notice, quiet} from './page.js';
 import {isRestricted, prefixRange, readable, wire} from './ranges.js';
 import {countKeys, footprint} from './sizes.js';
@@ -26,20 +26,20 @@ export function folderView(folder, separator, signal) {
 async function summarize(folder, separator, signal) {
   const ranges = await readable(prefixRange(folder));
   const {total, largest, rewritten} = await footprint(ranges, nameOffset(folder), separator, {signal});
-  const undo = total.records > 0 ? button('Undo changes', () => location.assign(undoAddress(folder))) : '';
-  if (total.keys === 0) {
-    return [quiet('The folder is empty.', total.records > 0 ? ` Its deleted keys take ${size(total.history)} of history.` : ''), undo];
-  }
+  const undo = total.records > 0 ? button('Undo changes', () => go(addressOf('undo', show(folder)))) : '';
   const restricted = isRestricted(ranges, prefixRange(folder));
+  if (total.keys === 0) {
+    return [quiet(restricted ? `The folder has no keys that ${user()} may read.` : 'The folder is empty.',
+      total.records > 0 ? ` Its deleted keys take ${size(total.history)} of history.` : ''), undo];
+  }
   const label = (key) => show(key.subarray(folder.length)) || show(key);
   return [
     el('p', {}, el('strong', {}, counted(total.keys, 'key')), restricted ? ' that you may read' : '',
-
-        `, ${size(total.bytes)}, and ${size(total.history)} of history`),
+      `, ${size(total.bytes)}, and ${size(total.history)} of history`),
     el('div', {class: 'line'},
-      button('Watch', () => location.assign('#changes/' + encodeURIComponent(show(folder)))),
+      button('Watch', () => go(addressOf('changes', show(folder)))),
       button('Download', () => downloadFolder(folder, ranges, total, signal)),
-        undo,
+      undo,
       el('span', {class: 'space'}),
       folder.length ? button('Delete folder', () => deleteFolder(folder, separator, ranges), {class: 'danger'}) : null),
     el('h2', {}, 'Most space'),
@@ -51,7 +51,7 @@ async function summarize(folder, separator, signal) {
 
 function bars(ranked, label, text) {
   return el('ol', {class: 'ranking'}, ranked.map((entry) => el('li', {},
-      keyLink(entry.key, label(entry.key)), bar(entry.amount / ranked[0].amount, text(entry)), el('span', {class: 'quiet'}, text(entry)))));
+      keyLink(entry.key, {label: label(entry.key), exact: false}), bar(entry.amount / ranked[0].amount, text(entry)), el('span', {class: 'quiet'}, text(entry)))));
 }
 
 /** The file has the field `kvs` of a range response, so keys and values are in Base64. */
@@ -79,23 +79,21 @@ async function downloadFolder(folder, ranges, total, signal) {
 
 async function deleteFolder(folder, separator, ranges) {
   const name = show(folder);
-  const keys = counted(await countKeys(ranges), 'key');
   const act = (data) => {
     if (data.get('folder') !== name) {
-      throw new Error(`Type ${name} to confirm.`);
+      throw new Error(`type ${name} to confirm.`);
     }
-    return call('kv/deleterange', wire(prefixRange(folder)));
+    return write('kv/deleterange', wire(prefixRange(folder)));
   };
   const response = await ask('Delete folder', [field('Folder', {name: 'folder', required: true, autocomplete: 'off'})], 'Delete', {
-    text: `This deletes every key that begins with ${name}: ${keys}`
+    text: async () => `This deletes every key that begins with ${name}: ${counted(await countKeys(ranges), 'key')}`
       + `${isRestricted(ranges, prefixRange(folder)) ? ', and any that you may not read' : ''}. Type the name of the folder to confirm.`,
     act,
     danger: true,
   });
   if (response !== null) {
     const cut = folder.lastIndexOf(separator, -2);
-    // Show the notice after the page has changed, because a page change clears notices.
-    addEventListener('hashchange', () => setTimeout(notice, 0, `Deleted ${counted(Number(response.deleted ?? 0), 'key')}.`), {once: true});
-    location.assign(keyAddress(folder.slice(0, cut > 0 ? cut + 1 : 0)));
+    go(keyAddress(folder.slice(0, cut > 0 ? cut + 1 : 0)));
+    notice(`Deleted ${counted(Number(response.deleted ?? 0), 'key')}.`);
   }
 }

@@ -54,7 +54,7 @@ export function timeOf(ageMillis) {
 
 /** The seconds of a duration such as "90", "5m" or "1 h 30 min"; null if the text is not a positive duration. */
 export function parseDuration(text) {
-  const compact = text.replaceAll(' ', '').toLowerCase();
+  const compact = text.replace(/(?<!\d) +| +(?![ \d])/g, '').toLowerCase();
   const parts = [...compact.matchAll(/(\d+)(d|h|min|m|s|$)/gy)];
   const seconds = parts.reduce((sum, [, count, unit]) => sum + count * TIME_UNITS.find(([name]) => name.startsWith(unit || 's'))[1], 0);
   return parts.map(([part]) => part).join('') === compact && seconds > 0 && Number.isSafeInteger(seconds) ? seconds : null;

@@ -11,13 +11,17 @@ import {difference, forms, view} from './value.js';
 
 const VERSIONS_AT_ONCE = 20;
 
-/** @param page has the functions that `open` a key and `refresh` the list */
-export function keyView(kv, page) {
+/**
+ * @param page has the functions that `open` a key, note the tab that it is `showing`, and show a key that has `changed`
+ * @param first the name of the tab to show
+ */
+export function keyView(kv, page, first) {
   const shown = el('div');
   const tab = (name, select) => el('button', {
     'aria-pressed': 'false',
     onclick: ({currentTarget}) => {
       tabs.forEach((each) => each.setAttribute('aria-pressed', String(each === currentTarget)));
+      page.showing(currentTarget === tabs[0] ? '' : name);
       select();
     },
   }, name);
@@ -25,7 +29,7 @@ export function keyView(kv, page) {
     ...forms(kv.value).map((form) => tab(form.name, () => shown.replaceChildren(...view(form)))),
     tab('History', () => attempt(() => showHistory(kv, shown, page))),
   ];
-  tabs[0].click();
+  (tabs.find(({textContent}) => textContent === first) ?? tabs[0]).click();
   const object = kubernetes(kv.value);
   const text = kv.rest ? null : asText(kv.value);
   return [
@@ -38,7 +42,7 @@ export function keyView(kv, page) {
       ...(kv.lease === '0' ? [] : [['Expires', expiry(kv.lease)]]),
     ]),
     el('div', {class: 'line'},
-      text === null ? null : button('Edit', () => editKey(kv, kv.key, page.open)),
+      text === null ? null : button('Edit', () => editKey(kv, kv.key, page.changed)),
       button('Copy key', () => copy(show(kv.key), 'the key')),
       text === null ? null : button('Copy value', () => copy(text, 'the value')),
       button('Download', async () => download(show(kv.key).split('/').at(-1) || 'value', [(await completed(kv)).value])),
@@ -80,7 +84,8 @@ async function showHistory(newest, place, page) {
   const current = newest.deleted ? null : newest;
   const found = versions(newest);
   const list = el('div');
-  const more = button('Older', () => load());
+  const more = button('Older', () => add());
+  const footer = el('div', {}, more);
   let newer = null;
   const heading = (kv) => el('div', {class: 'line version'},
     el('h2', {}, `Revision ${kv.changed}`),
@@ -103,12 +108,7 @@ async function showHistory(newest, place, page) {
       newer = version;
     }
   };
-  const load = () => {
-    more.disabled = true; // A second run would interleave its versions with those of the first.
-    return add().finally(() => {
-      more.disabled = false;
-    });
-  };
-  place.replaceChildren(list, more);
-  await load();
+  place.replaceChildren(list);
+  await add();
+  list.after(footer);
 }

@@ -33,21 +33,7 @@ const KINDS = {
 };
 const OTHER_KINDS = {2: 'spec', 3: 'status'};
 
-/** The namespace of a key without the API server's prefix. A resource has two segments below `services` and below an API group. */
-export function namespaceOf(path) {
-  const parts = path.replace(/^\//, '').split('/');
-  if (parts[0] === 'namespaces' && parts.length === 2) {
-    return parts[1];
-  }
-  return parts.length === (parts[0] === 'services' || parts[0].includes('.') ? 4 : 3) ? parts.at(-2) : '';
-}
-
-/** Whether the value is encrypted or CBOR, which `kubernetes` cannot read. */
-export function isOpaque(value) {
-  return ['k8s:enc:', '\xd9\xd9\xf7'].some((start) => String.fromCharCode(...value.subarray(0, start.length)) === start);
-}
-
-/** The kind, name and state of an object, and its text if it is stored as protobuf; null if the value is not an object. */
+/** The kind and name of an object, and its text if it is stored as protobuf; null if the value is not an object. */
 export function kubernetes(value) {
   return MAGIC.every((byte, at) => value[at] === byte) ? fromProtobuf(value) : fromJson(value);
 }
@@ -60,7 +46,7 @@ function fromJson(value) {
   try {
     const {apiVersion, kind, metadata} = JSON.parse(text);
     return typeof kind === 'string' && typeof metadata?.name === 'string'
-      ? {kind: `${apiVersion} ${kind}`, name: fullName(metadata.namespace, metadata.name), isTerminating: Boolean(metadata.deletionTimestamp)}
+      ? {kind: `${apiVersion} ${kind}`, name: fullName(metadata.namespace, metadata.name)}
       : null;
   } catch {
     return null;
@@ -77,7 +63,6 @@ function fromProtobuf(value) {
   return {
     kind: `${apiVersion} ${kind}`,
     name: fullName(text(metadata, 3), text(metadata, 1)),
-    isTerminating: first(metadata, 9).length > 0,
     get text() {
       return [
         `apiVersion: ${apiVersion}`,

@@ -1,15 +1,16 @@
 // The Leases page: when each lease expires, and which keys are deleted with it.
 
-import {call, ResponseTooLong} from './api.js';
+import {choice, keyLink} from './address.js';
+import {call, ResponseTooLong, write} from './api.js';
 import {fromBase64} from './bytes.js';
 import {ask} from './dialog.js';
 import {counted, duration, hexId, number} from './format.js';
-import {keyLink} from './list.js';
-import {attempt, button, el, notice, quiet, table} from './page.js';
+import {attempt, button, el, notice, pause, quiet, table, update} from './page.js';
 
 /** The number of leases loaded at a time. Each lease needs one request. */
 const LOADED_AT_ONCE = 100;
 const KEYS_SHOWN = 5;
+const REFRESH_MILLIS = 5000;
 
 const ORDERS = {
   'Expiry, soonest first': (one, other) => one.expiresAt - other.expiresAt,
@@ -20,16 +21,17 @@ const ORDERS = {
 
 export function leasesPage(_, signal) {
   const place = el('div', {}, quiet('Loading …'));
-  const order = el('select', {name: 'order', onchange: () => render()}, Object.keys(ORDERS).map((name) => el('option', {}, name)));
+  const order = choice('order', Object.keys(ORDERS), signal, () => render());
   let listed = {ids: [], all: true};
   let leases = [];
+  let loadedAt = '';
   const render = () => {
     const {ids, all} = listed;
     const rows = leases.toSorted(ORDERS[order.value]).map((lease) => cells(lease, load));
     const total = `${all ? '' : 'More than '}${counted(ids.length, 'lease')}`;
-    place.replaceChildren(
-      quiet(ids.length === 0 ? 'There are no leases. A key that you create with a TTL gets one.'
-        : leases.length < ids.length ? `${total}, of which ${number(leases.length)} are loaded and sorted` : total),
+    update(place,
+      quiet(ids.length === 0 ? 'There are no leases. A key that you create with a TTL gets one'
+        : leases.length < ids.length ? `${total}, of which ${number(leases.length)} are loaded and sorted` : total, ` (as of ${loadedAt})`),
       rows.length ? table(['Lease', 'Expires in', 'TTL', 'Keys', ''], rows) : '',
       leases.length < ids.length ? el('p', {}, button('More', more)) : '');
   };
@@ -40,10 +42,23 @@ export function leasesPage(_, signal) {
     render();
   };
   const load = async () => {
-    listed = await list(signal);
-    leases = [];
-    await more();
+    const found = await list(signal);
+    leases = await Promise.all(found.ids.slice(0, LOADED_AT_ONCE).map((id) => describe(id, signal)));
+    listed = found;
+    loadedAt = new Date().toLocaleTimeString();
+    render();
   };
+  // Further leases cost too many requests to be refreshed unasked. After a failure, the page still says how old it is.
+  const refresh = async () => {
+    await pause(REFRESH_MILLIS);
+    if (!signal.aborted) {
+      if (!document.hidden && !place.contains(document.activeElement) && loadedAt && leases.length <= LOADED_AT_ONCE) {
+        await load().catch((error) => signal.aborted || error.needsLogin || notice(error.message, true));
+      }
+      refresh();
+    }
+  };
+  refresh();
   attempt(() => load().catch((error) => {
     if (!error.denied) {
       throw error;
@@ -59,7 +74,7 @@ export function leasesPage(_, signal) {
 /** The IDs of all leases, or of the first ones if the response is too long. */
 async function list(signal) {
   try {
-    const {leases = []} = await call('lease/leases', {}, {signal});
+    const {leases = []} = await call('lease/leases', {}, {signal, needsLeader: true});
     return {ids: leases.map(({ID}) => ID), all: true};
   } catch (error) {
     if (!(error instanceof ResponseTooLong)) {
@@ -72,7 +87,7 @@ async function list(signal) {
 /** Describes a lease. If its keys cannot be listed, the field `unlisted` has a message to show instead. */
 async function describe(id, signal) {
   const timeToLive = async (keys, unlisted = '') => {
-    const lease = await call('lease/timetolive', {ID: id, keys}, {signal});
+    const lease = await call('lease/timetolive', {ID: id, keys}, {signal, needsLeader: true});
     const left = Number(lease.TTL ?? 0);
     const attached = lease.keys ?? [];
     return {
@@ -98,9 +113,11 @@ async function describe(id, signal) {
 
 function cells({id, left, expiresAt, granted, keys, keyCount, unlisted}, reload) {
   const revoke = async () => {
-    const text = unlisted ? 'All of its keys are deleted with it.'
-      : keyCount === 0 ? 'It has no keys.' : `This deletes ${counted(keyCount, 'key')}.`;
-    if (await ask(`Revoke lease ${hexId(id)}`, [], 'Revoke', {text, act: () => call('lease/revoke', {ID: id}), danger: true}) !== null) {
+    const text = async () => {
+      const now = await describe(id);
+      return now.unlisted ? 'All of its keys are deleted with it.' : now.keyCount === 0 ? 'It has no keys.' : `This deletes ${counted(now.keyCount, 'key')}.`;
+    };
+    if (await ask(`Revoke lease ${hexId(id)}`, [], 'Revoke', {text, act: () => write('lease/revoke', {ID: id}), danger: true}) !== null) {
       notice(`Revoked lease ${hexId(id)}.`);
       await reload();
     }

@@ -1,7 +1,8 @@
 // The list of keys and folders. It loads entries in pages, and measures only those that are on the screen.
 
-import {compare, show} from './bytes.js';
-import {counted, size} from './format.js';
+import {keyAddress} from './address.js';
+import {compare} from './bytes.js';
+import {counted, number, size} from './format.js';
 import {button, el, notice, quiet} from './page.js';
 import {KEY_BYTES_MAX, sizesOf} from './sizes.js';
 
@@ -10,35 +11,24 @@ const SHOWN_AT_ONCE = 200;
 /** A longer list drops its first entries, so that the page stays responsive. */
 const LISTED_MAX = 2000;
 
-/** The address of a key or folder in the console. */
-export function keyAddress(key) {
-  return '#keys/' + encodeURIComponent(show(key));
-}
-
-/** The address of the page that undoes the changes of a prefix. */
-export function undoAddress(prefix) {
-  return '#undo/' + encodeURIComponent(show(prefix));
-}
-
-export function keyLink(key, label = show(key)) {
-  return el('a', {class: 'key', href: keyAddress(key)}, label);
-}
-
 /**
  * @param open receives the key that the user chooses
- * @returns the `elements` of the list, and functions that `fill` it, `mark` a key and `report` the progress of a search
+ * @returns the `elements` of the list, and functions that `fill` it, `mark` a key, `measure` it again and `report` the
+ * progress of a search
  */
 export function keyList(open, signal) {
   const list = el('ul', {class: 'list', onkeydown: move, onfocusin: ({target}) => makeTabStop(list, target)});
+  const dropped = el('div', {class: 'line'});
   const footer = el('div', {class: 'line'});
   const progress = el('span', {class: 'quiet'});
   const entryOf = new WeakMap();
   const onScreen = measurer(entryOf, signal);
   let marked = null;
   let running;
+  let appended = 0;
 
   const isMarked = ({key, folder}) => !folder && marked !== null && compare(key, marked) === 0;
-  const append = (entry, label) => {
+  const append = (entry, {label, restart}) => {
     const control = el('button', {
       class: entry.folder ? 'key is-folder' : 'key',
       tabindex: -1,
@@ -51,7 +41,8 @@ export function keyList(open, signal) {
     if (entry.key.length <= KEY_BYTES_MAX) {
       onScreen.observe(item);
     }
-    if (list.children.length > LISTED_MAX) {
+    if (++appended > LISTED_MAX) {
+      dropped.replaceChildren(quiet(`The list begins at entry ${number(appended - LISTED_MAX + 1)}.`), restart);
       onScreen.unobserve(list.firstElementChild);
       list.firstElementChild.remove();
     }
@@ -73,30 +64,39 @@ export function keyList(open, signal) {
           footer.replaceChildren(...list.children.length ? [] : [quiet(options.empty)]);
           return;
         }
-        append(value, options.label);
+        append(value, options);
       }
       footer.replaceChildren(button('More', () => next(found, mine, options)));
     } catch (error) {
-      if (mine === running) { // Clear the footer only if no newer list has replaced this one.
-        footer.replaceChildren();
+      if (mine === running) { // Otherwise a newer list has replaced this one.
+        footer.replaceChildren(quiet('The list is incomplete.'), button('Load again', options.reload));
       }
       throw error;
     }
   };
   return {
-    elements: [list, footer],
+    elements: [dropped, list, footer],
     /** Replaces the entries with those that `load(signal)` yields. The options are their `label` and the text for `empty`. */
     fill(load, options) {
       running?.abort();
       running = new AbortController();
       onScreen.disconnect();
       list.replaceChildren();
-      return next(load(AbortSignal.any([signal, running.signal])), running, options);
+      dropped.replaceChildren();
+      appended = 0;
+      const reload = () => this.fill(load, options);
+      return next(load(AbortSignal.any([signal, running.signal])), running, {...options, reload, restart: button('Go to the beginning', reload)});
     },
     mark(key) {
       marked = key;
       for (const item of list.children) {
         item.firstElementChild.ariaCurrent = isMarked(entryOf.get(item)) ? 'true' : null;
+      }
+    },
+    measure(key) {
+      const item = [...list.children].find((each) => compare(entryOf.get(each).key, key) === 0);
+      if (item && key.length <= KEY_BYTES_MAX) {
+        onScreen.observe(item);
       }
     },
     report(text) {
@@ -115,7 +115,7 @@ function measurer(entryOf, signal) {
       visible.clear();
       items.forEach((item) => observer.unobserve(item));
       const sizes = await sizesOf(items.map((item) => entryOf.get(item)), signal);
-      items.forEach((item, at) => item.lastElementChild.append(
+      items.forEach((item, at) => item.lastElementChild.replaceChildren(
         ...figures(entryOf.get(item), sizes[at]).map((text) => el('span', {}, text))));
     }
   };

@@ -1,8 +1,8 @@
 // The Load page: the busiest clients, prefixes and keys of the cluster, and the watchers that lag.
+import {choice, keyLink} from './address.js';
 import {inspect} from './api.js';
 import {fromBase64, show} from './bytes.js';
 import {counted, duration, latency, number, percent, size} from './format.js';
-import {keyLink} from './list.js';
 import {bar, el, quiet, table, update} from './page.js';
 
 const REFRESH_MILLIS = 3000;
@@ -14,13 +14,12 @@ const PERIODS = {'1 minute': 60, '5 minutes': 300, '10 seconds': 10};
 
 export function loadPage(_, signal) {
   const place = el('div', {class: 'load'}, quiet('Loading …'));
-  const choice = (name, values) => el('select', {name, onchange: () => refresh()}, Object.keys(values).map((value) => el('option', {}, value)));
-  const order = choice('order', ORDERS);
-  const period = choice('period', PERIODS);
+  const order = choice('order', Object.keys(ORDERS), signal, () => refresh());
+  const period = choice('period', Object.keys(PERIODS), signal, () => refresh());
   const refresh = async () => {
     const chosen = order.value;
     try {
-      update(place, render(await inspect('Top', {seconds: PERIODS[period.value], order: chosen.toUpperCase(), limit: ROWS}, signal), chosen));
+      update(place, render(await inspect('Top', {seconds: PERIODS[period.value], order: chosen.toUpperCase(), limit: ROWS}, {signal}), chosen));
     } catch (error) {
       update(place, error.denied ? quiet('Only users with the role root may see the load.') : el('p', {class: 'bad'}, error.message));
     }
@@ -46,7 +45,7 @@ function render(load, order) {
   return [
     el('p', {}, el('strong', {}, counted(total.requests, 'request')),
         ` and ${size(total.bytes)} in ${duration(load.millis / 1000)} on ${load.members.join(', ')}`),
-    silent.length ? el('p', {class: 'bad'}, `Not included: ${silent.join(', ')} (down, starting, or of an older release)`) : null,
+    silent.length ? el('p', {class: 'bad'}, `Not included: ${silent.join(', ')} (down or starting)`) : null,
     ranking('Clients', 'Client', load.clients, client),
     ranking('Connections', 'Connection and prefix', load.connections, (row) => [client(row), ' ', key(row, '')]),
     ranking('Prefixes', 'Prefix', load.prefixes, (row) => key(row, 'all keys')),
@@ -62,5 +61,5 @@ function client({user, address}) {
 }
 
 function key(row, otherwise) {
-  return row.key ? keyLink(fromBase64(row.key)) : otherwise;
+  return row.key ? keyLink(fromBase64(row.key), {exact: false}) : otherwise;
 }

@@ -4,12 +4,12 @@ import {logIn} from './api.js';
 import {absence} from './diagnosis.js';
 import {ask} from './dialog.js';
 import {outage} from './monitor.js';
-import {el, field, quiet, update} from './page.js';
+import {el, field, form, quiet, update} from './page.js';
 
-function fields() {
+function fields(name) {
   return [
-    field('User', {name: 'name', required: true, autocomplete: 'username', autocapitalize: 'none'}),
-    field('Password', {name: 'password', type: 'password', autocomplete: 'current-password'}),
+    field('User', {name: 'name', value: name, readonly: Boolean(name), required: true, autocomplete: 'username', autocapitalize: 'none'}),
+    field('Password', {name: 'password', type: 'password', autocomplete: 'current-password', autofocus: Boolean(name)}),
   ];
 }
 
@@ -32,16 +32,15 @@ function outageView(signal) {
 
 export function loginPage(_, signal) {
   const message = el('p', {class: 'bad', role: 'alert'});
-  const onsubmit = (event) => {
-    event.preventDefault();
+  const send = (data) => {
     message.textContent = '';
-    submit(new FormData(event.currentTarget)).catch((error) => {
+    return submit(data).catch((error) => {
       message.textContent = error.leaderless || error.timedOut
         ? 'This member has no leader, so it cannot verify passwords. Start the members that are down, then log in.'
         : error.message;
     });
   };
-  return el('form', {class: 'panel login', onsubmit},
+  return form(send, {class: 'panel login'},
     el('h1', {}, 'Log in'),
     quiet('This cluster requires authentication.'),
     outageView(signal),
@@ -50,6 +49,7 @@ export function loginPage(_, signal) {
     el('button', {class: 'main'}, 'Log in'));
 }
 
-export function loginDialog() {
-  return ask('Log in', fields(), 'Log in', {act: submit});
+/** Only the user who has typed the text may continue with it. */
+export function loginDialog(name) {
+  return ask('Log in', fields(name), 'Log in', {act: submit, failed: 'Not logged in'});
 }

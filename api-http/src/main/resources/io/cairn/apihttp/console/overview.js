@@ -1,6 +1,6 @@
 // The first page: whether the cluster is healthy, and what to do if it is not.
 
-import {call} from './api.js';
+import {call, write} from './api.js';
 import {chart} from './chart.js';
 import {CERTIFICATE_DAYS_MIN, certificateDays, diagnose, lag, QUOTA_WARNING, quotaUsed, toneOf} from './diagnosis.js';
 import {ask} from './dialog.js';
@@ -76,9 +76,9 @@ function problemView({tone, title, remedy, commands, links = [], alarm}) {
 
 async function clearAlarm(kind) {
   const act = async () => {
-    const {alarms = []} = await call('maintenance/alarm', {action: 'GET'});
+    const {alarms = []} = await call('maintenance/alarm', {action: 'GET'}, {needsLeader: true});
     for (const {memberID, alarm} of alarms.filter((raised) => raised.alarm === kind)) {
-      await call('maintenance/alarm', {action: 'DEACTIVATE', memberID, alarm});
+      await write('maintenance/alarm', {action: 'DEACTIVATE', memberID, alarm});
     }
   };
   const text = 'The cluster accepts writes again. The alarm returns if its cause remains.';

@@ -71,9 +71,39 @@ export function bar(fraction, label, tone = '') {
   return el('div', {class: `bar ${tone}`, role: 'img', 'aria-label': label}, filled);
 }
 
-/** A button that runs an action and shows its error. */
+/** A button that runs an action, once at a time, and shows its error. */
 export function button(label, action, properties = {}) {
-  return el('button', {type: 'button', onclick: () => attempt(action), ...properties}, label);
+  return el('button', {type: 'button', onclick: ({currentTarget}) => run(currentTarget, action), ...properties}, label);
+}
+
+/** A form that runs an action like a `button`. The action receives the form's data. */
+export function form(action, properties, ...children) {
+  const onsubmit = (event) => {
+    event.preventDefault();
+    run(element.querySelector('button:not([type=button])'), () => action(new FormData(element)));
+  };
+  const element = el('form', {onsubmit, ...properties}, children);
+  return element;
+}
+
+async function run(control, action) {
+  if (!control.ariaBusy) {
+    control.ariaBusy = 'true';
+    notice('');
+    await attempt(action);
+    control.ariaBusy = null;
+  }
+}
+
+/** Says whether an action that has failed was not done, or may have been. */
+export function outcomeOf(error, failed = 'Not done') {
+  return error.isUnknown ? `The outcome is unknown. ${error.message} Check before you repeat it.` : `${failed}: ${error.message}`;
+}
+
+export function pause(millis) {
+  return new Promise((resolve) => {
+    setTimeout(resolve, millis);
+  });
 }
 
 /** An input with its label. */
@@ -93,11 +123,12 @@ export function notice(text, bad = false) {
 /** Runs an action. If it fails, calls `failed` and shows the error. */
 export async function attempt(action, failed = () => {}) {
   try {
-    notice('');
     return await action();
   } catch (error) {
     failed();
-    if (error.name !== 'AbortError' && !error.needsLogin) {
+    if (error.isWrite) {
+      notice(outcomeOf(error), true);
+    } else if (error.name !== 'AbortError' && !error.needsLogin) {
       notice(error.message, true);
     }
     return undefined;
@@ -124,3 +155,16 @@ export function download(name, parts) {
   el('a', {href, download: name}).click();
   setTimeout(() => URL.revokeObjectURL(href), 60000);
 }
+
+// An action may end between the clicks of a double click, or while Enter is still held. Neither asks for a second run.
+addEventListener('click', (event) => {
+  if (event.detail > 1 && event.target.closest('button.main')) {
+    event.preventDefault();
+    event.stopPropagation();
+  }
+}, {capture: true});
+addEventListener('keydown', (event) => {
+  if (event.repeat && event.key === 'Enter' && !event.target.matches('textarea')) {
+    event.preventDefault();
+  }
+}, {capture: true});

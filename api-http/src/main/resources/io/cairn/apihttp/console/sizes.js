@@ -57,7 +57,7 @@ export async function sizesOf(entries, signal) {
 export async function footprint(ranges, offset, separator, {signal, depth = 1} = {}) {
   const parts = [];
   for (const range of ranges) {
-    parts.push(await inspect('Usage', {range: inspected(range), offset, separator, depth, limit: RANKED_MAX}, signal));
+    parts.push(await inspect('Usage', {range: inspected(range), offset, separator, depth, limit: RANKED_MAX}, {signal}));
   }
   const added = (entries) => {
     const sum = (figure) => entries.reduce((all, entry) => all + entry[figure], 0);

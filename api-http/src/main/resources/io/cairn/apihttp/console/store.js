@@ -1,6 +1,6 @@
 // Reads and writes keys. Reads are paginated, so responses stay small however many keys there are.
 
-import {call, inspect, ResponseTooLong, value} from './api.js';
+import {call, inspect, ResponseTooLong, value, write} from './api.js';
 import {after, concat, endOf, fromBase64, startsWith, toBase64} from './bytes.js';
 import {notice} from './page.js';
 import {inspected, isBefore, keyRange, prefixRange, readable, wire} from './ranges.js';
@@ -156,20 +156,21 @@ export async function completed(kv) {
 
 /**
  * Runs an operation if the key was last changed at the revision `seen`, or does not exist if that is 0.
- * @returns whether the operation ran
+ * @returns whether it has `succeeded`, and otherwise the `current` key-value as the gateway returns it, or null
  */
 export async function change(key, seen, operation) {
-  const {succeeded = false} = await call('kv/txn', {
+  const {succeeded = false, responses} = await write('kv/txn', {
     compare: [{key: toBase64(key), target: 'MOD', result: 'EQUAL', mod_revision: seen}],
     success: [operation],
+    failure: [{request_range: {key: toBase64(key)}}],
   });
-  return succeeded;
+  return {succeeded, current: responses[0].response_range?.kvs?.[0] ?? null};
 }
 
 /** The last version of a key before it was deleted, at or before the revision `until`; null if the history has none. */
 export async function deletedVersion(key, until = 0) {
   const {deletions: [last]} = key.length > KEY_BYTES_MAX ? {deletions: []}
-    : await inspect('History', {range: inspected(keyRange(key)), until, limit: 1});
+    : await inspect('History', {range: inspected(keyRange(key)), until, limit: 1}, {needsLeader: true});
   const kv = last ? await read(key, String(last.last_revision - 1)) : null;
   return kv && {...kv, deleted: last.last_revision};
 }

@@ -1,11 +1,13 @@
 // The Transaction page: conditions and operations that run atomically.
 
-import {call} from './api.js';
-import {attempt, el, notice, table} from './page.js';
+import {write} from './api.js';
 import {asText, fromBase64, read, show, toBase64} from './bytes.js';
+import {el, form, notice, table} from './page.js';
+import {view} from './value.js';
 
-/** The page is cached, because the user may visit other pages or log in again before the transaction is complete. */
-let page;
+/** What the user has typed outlives the page, because the user may visit other pages or log in again before running it. */
+let parts;
+let isUnsent = false;
 
 /** Values are taken as they are typed; keys may have `\xNN` for a byte. */
 const bytes = (text) => toBase64(new TextEncoder().encode(text));
@@ -14,7 +16,7 @@ const CONDITIONS = {
   'exists': (key) => ({key, target: 'VERSION', result: 'GREATER', version: '0'}),
   'does not exist': (key) => ({key, target: 'VERSION', result: 'EQUAL', version: '0'}),
   'has the value': (key, value) => ({key, target: 'VALUE', result: 'EQUAL', value: bytes(value)}),
-  'was last changed at revision': (key, value) => ({key, target: 'MOD', result: 'EQUAL', mod_revision: value}),
+  'was last changed at revision': (key, value) => ({key, target: 'MOD', result: 'EQUAL', mod_revision: revision(value)}),
 };
 
 const OPERATIONS = {
@@ -23,24 +25,29 @@ const OPERATIONS = {
   'delete': (key) => ({request_delete_range: {key}}),
 };
 
-export function transactionPage() {
-  page ??= build();
-  return page;
+function revision(text) {
+  if (!/^\d{1,18}$/.test(text.trim())) {
+    throw new Error(`Not done: a revision must be a number, but one is "${text}".`);
+  }
+  return text.trim();
 }
 
-function build() {
-  const parts = {
-    compare: part('If all of these hold', CONDITIONS),
-    success: part('Then', OPERATIONS),
-    failure: part('Otherwise', OPERATIONS),
-  };
-  parts.success.add();
+export function hasUnsentTransaction() {
+  return isUnsent;
+}
+
+export function transactionPage() {
+  if (!parts) {
+    parts = {compare: part('If all of these hold', CONDITIONS), success: part('Then', OPERATIONS), failure: part('Otherwise', OPERATIONS)};
+    parts.success.add();
+  }
   const output = el('div');
   const run = async () => {
+    output.replaceChildren();
     const request = Object.fromEntries(Object.entries(parts).map(([name, {rows}]) => [name, rows()]));
-    const result = await call('kv/txn', request);
-    const conditions = request.compare.length > 0;
-    notice(!conditions ? 'Done.' : result.succeeded ? 'The conditions held.' : 'The conditions did not hold.');
+    const result = await write('kv/txn', request);
+    isUnsent = false;
+    notice(request.compare.length === 0 ? 'Done.' : result.succeeded ? 'Done. The conditions held.' : 'Done. The conditions did not hold.');
     output.replaceChildren(
       el('h2', {}, `Result at revision ${result.header.revision}`),
       table(['Operation', 'Result'], (result.responses ?? []).map((response, at) =>
@@ -48,7 +55,7 @@ function build() {
   };
   return el('div', {},
     el('h1', {}, 'Transaction'),
-    el('form', {onsubmit: (event) => { event.preventDefault(); attempt(run); }},
+    form(run, {oninput: () => { isUnsent = true; }},
       Object.values(parts).map(({element}) => element),
       el('p', {}, el('button', {class: 'main'}, 'Run'))),
     output);
@@ -62,7 +69,7 @@ function describe(response, operation) {
     const [kv] = response.response_range.kvs ?? [];
     const value = fromBase64(kv?.value);
     return [['read ', name], kv
-      ? [el('div', {class: 'key'}, asText(value) ?? show(value)),
+      ? [view({text: asText(value) ?? show(value)}),
         el('div', {class: 'quiet'}, `changed at revision ${kv.mod_revision}, version ${kv.version}`)]
       : 'no such key'];
   }

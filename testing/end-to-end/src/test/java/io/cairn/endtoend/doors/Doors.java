@@ -95,6 +95,7 @@ record Doors(String clientPort, String peerPort, Path root, Path shop, Path memb
       Stream.of(
               "{'ask':'Top','seconds':60,'order':'REQUESTS','limit':5}",
               "{'ask':'Usage','range':{'key':'KEY','end':''},'depth':1,'limit':5}",
+              "{'ask':'Undo','prefix':'KEY','only':'','except':'','namespace':'','deleted':'2','run':''}",
               "{'ask':'History','range':{'key':'KEY','end':''},'limit':5}")
           .map(question -> question.replace('\'', '"').replace("KEY", KEY))
           .toList();
@@ -194,7 +195,7 @@ record Doors(String clientPort, String peerPort, Path root, Path shop, Path memb
     }
     for (String question : QUESTIONS) {
       String path = "/console/api/inspect?question=" + URLEncoder.encode(question, UTF_8);
-      outcomes.add(question + ": " + client.send("GET", path, "", headers));
+      outcomes.add(question + ": " + client.send("POST", path, "", headers));
       outcomes.add(question + ": " + client.callRaw("cairn.Inspection/Inspect", question, headers));
     }
     assertThat(tried)

@@ -51,7 +51,10 @@ final class Browser implements AutoCloseable {
     this.session = session;
   }
 
-  /** Starts a browser with a fresh profile. Returns empty if no browser is installed. */
+  /**
+   * Starts a browser with a fresh profile and {@code folder} as its home. Returns empty if no
+   * browser is installed.
+   */
   static Optional<Browser> start(Path folder) throws Exception {
     Optional<Path> chromium = program("chromium");
     Optional<Path> chromedriver = program("chromedriver");
@@ -59,8 +62,10 @@ final class Browser implements AutoCloseable {
       return Optional.empty();
     }
     int port = FreePorts.next();
+    var builder = new ProcessBuilder(chromedriver.get().toString(), "--port=" + port);
+    builder.environment().put("HOME", folder.toString());
     Process driver =
-        new ProcessBuilder(chromedriver.get().toString(), "--port=" + port)
+        builder
             .redirectErrorStream(true)
             .redirectOutput(folder.resolve("chromedriver.log").toFile())
             .start();
@@ -81,8 +86,15 @@ final class Browser implements AutoCloseable {
     if ("root".equals(System.getProperty("user.name"))) {
       options.add("--no-sandbox"); // Chromium's sandbox needs an ordinary user.
     }
+    // Without this, the browser asks its user which client certificate to present.
+    Map<String, Object> preferences =
+        Map.of(
+            "profile.content_settings.exceptions.auto_select_certificate",
+            Map.of("*,*", Map.of("setting", Map.of("filters", List.of(Map.of())))));
     Map<String, Object> wanted =
-        Map.of("goog:chromeOptions", Map.of("binary", chromium.get().toString(), "args", options));
+        Map.of(
+            "goog:chromeOptions",
+            Map.of("binary", chromium.get().toString(), "args", options, "prefs", preferences));
     JsonElement session =
         starting.call("POST", "/session", Map.of("capabilities", Map.of("alwaysMatch", wanted)));
     return Optional.of(
@@ -113,16 +125,68 @@ final class Browser implements AutoCloseable {
 
   /** Waits for the element whose text is {@code text}, and clicks it. */
   void click(String kind, String text) throws Exception {
-    click("//%s[normalize-space()='%s']".formatted(kind, text));
+    clickAt("//%s[normalize-space()='%s']".formatted(kind, text));
   }
 
-  private void click(String path) throws Exception {
-    call("POST", find(path) + "/click", Map.of());
+  /** Clicks the element at an XPath, or its replacement if the page refreshes just then. */
+  void clickAt(String path) throws Exception {
+    Eventually.holds(
+        "a click on " + path,
+        PATIENCE,
+        () -> {
+          try {
+            call("POST", find(path) + "/click", Map.of());
+            return true;
+          } catch (IOException e) {
+            if (String.valueOf(e.getMessage()).contains("stale element reference")) {
+              return false;
+            }
+            throw e;
+          }
+        });
+  }
+
+  /** Double-clicks a button. The page shows {@code between} before the second click. */
+  void doubleClick(String text, String between) throws Exception {
+    String button = find("//button[.='" + text + "']");
+    for (int count = 1; count <= 2; count++) {
+      JsonObject box = call("GET", button + "/rect", null).getAsJsonObject();
+      for (String type : List.of("mousePressed", "mouseReleased")) {
+        devTools(
+            "Input.dispatchMouseEvent",
+            Map.of(
+                "type",
+                type,
+                "button",
+                "left",
+                "clickCount",
+                count,
+                "x",
+                box.get("x").getAsDouble() + 5,
+                "y",
+                box.get("y").getAsDouble() + 5));
+      }
+      awaitText(between);
+    }
+  }
+
+  void reload() throws Exception {
+    call("POST", session + "/refresh", Map.of());
+  }
+
+  /** Logs in on the login page, with the password of {@link HttpServer#addUser}. */
+  void logIn(String user) throws Exception {
+    type("name", user);
+    type("password", HttpServer.PASSWORD + ENTER);
   }
 
   /** Replaces the content of the named input or text area. */
   void type(String name, String text) throws Exception {
-    String field = find("//*[@name='" + name + "']");
+    typeAt("//*[@name='" + name + "']", text);
+  }
+
+  void typeAt(String path, String text) throws Exception {
+    String field = find(path);
     call("POST", field + "/clear", Map.of());
     call("POST", field + "/value", Map.of("text", text));
   }
@@ -159,7 +223,23 @@ final class Browser implements AutoCloseable {
 
   /** Returns the visible text of the page. */
   String text() throws Exception {
-    return run("return document.body.innerText").getAsString();
+    return run("return document.body?.innerText ?? ''").getAsString();
+  }
+
+  /** Returns the whole document, with what is hidden. */
+  String source() throws Exception {
+    return run("return document.body.innerHTML").getAsString();
+  }
+
+  String valueOf(String selector) throws Exception {
+    return run("return document.querySelector('" + selector + "').value").getAsString();
+  }
+
+  /** Waits until the first element that matches {@code selector} contains {@code text}. */
+  void awaitIn(String selector, String text) throws Exception {
+    String content = "return document.querySelector('" + selector + "')?.textContent ?? ''";
+    Eventually.holds(
+        selector + " shows " + text, PATIENCE, () -> run(content).getAsString().contains(text));
   }
 
   /** Runs a script in the page. */

@@ -52,12 +52,12 @@ final class ConsoleActionsIT {
     }
 
     browser.open(server.console("keys"));
-    awaitIn(".list", "/app/3 keys2 KiB");
+    browser.awaitIn(".list", "/app/3 keys2 KiB");
     browser.click("button", "/app/");
 
-    awaitIn(".list", "big/2 keys2 KiBhot/1 key11 B");
-    awaitIn(".ranking", "big/2 KiBhot/55 B, 80% history");
-    awaitIn(".ranking:last-child", "hot/14 old records");
+    browser.awaitIn(".list", "big/2 keys2 KiBhot/1 key11 B");
+    browser.awaitIn(".ranking", "big/2 KiBhot/55 B, 80% history");
+    browser.awaitIn(".ranking:last-child", "hot/14 old records");
   }
 
   @Test
@@ -71,7 +71,7 @@ final class ConsoleActionsIT {
 
     browser.type("folder", "yes");
     browser.press(Browser.ENTER);
-    browser.awaitText("Type old/ to confirm.");
+    browser.awaitText("Not done: type old/ to confirm.");
     assertThat(server.get("/kv/old/a").statusCode()).isEqualTo(200);
     browser.type("folder", "old/");
     browser.press(Browser.ENTER);
@@ -141,7 +141,7 @@ final class ConsoleActionsIT {
 
     browser.open(server.console("load"));
 
-    awaitIn(".load .scroll:last-of-type tbody tr", "busy/key");
+    browser.awaitIn(".load .scroll:last-of-type tbody tr", "busy/key");
   }
 
   @Test
@@ -213,9 +213,9 @@ final class ConsoleActionsIT {
     assertThat(server.get("/kv?prefix=session").body()).contains("\"lease\"");
 
     browser.click("a", "Leases");
-    awaitIn("tbody tr", "30 minbrief");
+    browser.awaitIn("tbody tr", "30 minbrief");
     browser.click("option", "Expiry, latest first");
-    awaitIn("tbody tr", "4 h 20 minsession");
+    browser.awaitIn("tbody tr", "4 h 20 minsession");
     browser.click("a", "session");
     browser.awaitText("edited");
   }
@@ -235,6 +235,7 @@ final class ConsoleActionsIT {
         assertThat(browser.run("return document.scrollingElement.scrollWidth").getAsInt())
             .as(page)
             .isLessThanOrEqualTo(360);
+        assertThat(browser.run("return pages.scrollWidth - pages.clientWidth").getAsInt()).isZero();
       }
 
       browser.open(server.console("keys/phone%2F"));
@@ -282,14 +283,14 @@ final class ConsoleActionsIT {
       logIn("shop", HttpServer.PASSWORD);
       browser.awaitText("Only users with the role root");
       browser.click("a", "Cluster");
-      awaitIn(".tiles", "Keys that you may read3revision");
+      browser.awaitIn(".tiles", "Keys that you may read3revision");
       browser.click("a", "Keys");
-      awaitIn(".list", "shop/3 keys");
+      browser.awaitIn(".list", "shop/3 keys");
       browser.awaitText("3 keys that you may read");
       assertThat(browser.text()).doesNotContain("secret");
       browser.type("wanted", "1");
       browser.press(Browser.ENTER);
-      awaitIn(".list", "shop/orders/1");
+      browser.awaitIn(".list", "shop/orders/1");
       assertThat(browser.text()).doesNotContain("cards");
 
       browser.click("a", "Changes");
@@ -307,7 +308,7 @@ final class ConsoleActionsIT {
       browser.click("button", "Save");
       browser.awaitText("Not saved: You are not logged in");
       browser.click("dialog//button", "Log in");
-      logIn("shop", HttpServer.PASSWORD);
+      browser.type("password", HttpServer.PASSWORD + Browser.ENTER);
       browser.awaitText("Log out shop");
       browser.press(Browser.ENTER); // The focus is on the button that saves.
       browser.awaitText("Not saved: You do not have permission for this request.");
@@ -320,15 +321,6 @@ final class ConsoleActionsIT {
     browser.type("name", user);
     browser.type("password", password);
     browser.press(Browser.ENTER);
-  }
-
-  /** Waits until the first element that matches {@code selector} contains {@code text}. */
-  private void awaitIn(String selector, String text) throws Exception {
-    String content = "return document.querySelector('" + selector + "')?.textContent ?? ''";
-    Eventually.holds(
-        selector + " shows " + text,
-        TIMEOUT,
-        () -> browser.run(content).getAsString().contains(text));
   }
 
   /** The browser gives a file its final name only when the download is complete. */

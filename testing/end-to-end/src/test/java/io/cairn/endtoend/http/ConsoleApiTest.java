@@ -6,9 +6,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
+import io.cairn.client.CairnClient;
+import io.cairn.distribution.standard.StandardDistribution;
+import io.cairn.endtoend.Eventually;
 import java.net.URLEncoder;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -21,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ConsoleApiTest {
   private static final String PERMITTED = range("shop/", "shop0");
+  private static final String RUN = "{ask:UndoRun,run:one}";
 
   private HttpServer server;
   private String token;
@@ -37,12 +45,15 @@ final class ConsoleApiTest {
     server.addUser("shop");
     server.permitReading("shop", "shop/", "shop0");
     server.post("/v3/auth/enable", "{}");
-    String login = "{\"name\":\"shop\",\"password\":\"" + HttpServer.PASSWORD + "\"}";
-    token =
-        JsonParser.parseString(server.post("/v3/auth/authenticate", login).body())
-            .getAsJsonObject()
-            .get("token")
-            .getAsString();
+    token = logIn("shop");
+  }
+
+  private String logIn(String user) throws Exception {
+    String login = "{\"name\":\"%s\",\"password\":\"%s\"}".formatted(user, HttpServer.PASSWORD);
+    return JsonParser.parseString(server.post("/v3/auth/authenticate", login).body())
+        .getAsJsonObject()
+        .get("token")
+        .getAsString();
   }
 
   @AfterAll
@@ -67,6 +78,10 @@ final class ConsoleApiTest {
         "{ask:Top}",
         "{ask:Top,order:x}",
         "{ask:Usage}",
+        "{ask:Undo}",
+        "{ask:UndoRun}",
+        "{ask:Undo,prefix:'',only:'',except:'',namespace:'',deleted:'9-7',run:''}",
+        "{ask:Undo,prefix:'',only:'',except:'',namespace:'',deleted:'',run:'',revision:1,apply:true}",
         "{ask:History,range:{key:'!',end:''}}",
         "{ask:History,range:{key:YQ}}",
         "{ask:Usage,range:{key:null}}",
@@ -75,8 +90,78 @@ final class ConsoleApiTest {
         "{ask:Revision,age_millis:-1}"
       })
   void malformedQuestionIsRefused(String question) throws Exception {
-    assertThat(get("inspect?question=" + URLEncoder.encode(question, UTF_8)).statusCode())
-        .isEqualTo(400);
+    assertThat(server.send(inspect(question, token)).statusCode()).isEqualTo(400);
+  }
+
+  @Test
+  void undoReadsAndWritesWithThePermissionsOfItsUser() throws Exception {
+    long revision;
+    try (CairnClient store = CairnClient.of(server.store())) {
+      revision = store.put("shop/lost", "x") + 1;
+      store.delete("shop/lost");
+    }
+
+    assertThat(server.send(inspect(undo("", revision, ""), token)).body())
+        .isEqualTo("etcdserver: permission denied\n");
+    assertThat(server.send(inspect(undo("shop/", revision, ",apply:true"), token)).statusCode())
+        .isEqualTo(200);
+    String result =
+        Eventually.find(
+            "the result",
+            Duration.ofMinutes(1),
+            () ->
+                Optional.of(server.send(inspect(RUN, token)).body())
+                    .filter(body -> body.contains("outcomes")));
+
+    assertThat(result).contains("\"name\":\"refused\"").doesNotContain("\"name\":\"restore\"");
+    assertThat(server.send(inspect(RUN, logIn("root"))).body()).contains("no record of that undo");
+  }
+
+  @Test
+  void foreignPageCannotStartAnUndo() throws Exception {
+    String question = undo("shop/", 2, ",apply:true");
+
+    assertThat(server.send(inspect(question, token).GET()).statusCode()).isEqualTo(405);
+    assertThat(
+            server
+                .send(inspect(question, token).header("Origin", "http://other.test"))
+                .statusCode())
+        .isEqualTo(403);
+  }
+
+  @Test
+  void undosOfAMemberAreBounded(@TempDir Path directory) throws Exception {
+    var faults = new WriteFaults();
+    var release = new CompletableFuture<Void>();
+    try (HttpServer open = HttpServer.start(new StandardDistribution().with(faults), directory);
+        CairnClient store = CairnClient.of(open.store())) {
+      long revision = store.put("a", "x") + 1;
+      store.delete("a");
+      faults.set(_ -> release.join());
+      try {
+        for (int run = 0; run < 4; run++) {
+          assertThat(ask(open, undo("a", revision, ",apply:true").replace("one", "r" + run)))
+              .contains("written");
+        }
+        assertThat(ask(open, undo("a", revision, ""))).contains("4 undos are in progress");
+      } finally {
+        release.complete(null);
+      }
+      for (int run = 3; run < 9; run++) {
+        String name = "r" + run;
+        var _ = ask(open, undo("a", revision, ",apply:true").replace("one", name));
+        Eventually.holds(
+            name,
+            Duration.ofMinutes(1),
+            () -> ask(open, RUN.replace("one", name)).contains("outcomes"));
+      }
+      assertThat(ask(open, RUN.replace("one", "r0"))).contains("it keeps the last 8");
+
+      for (int key = 0; key < 34; key++) {
+        store.put("long/" + key + "k".repeat(1_000_000), "");
+      }
+      assertThat(ask(open, undo("long/", revision, ""))).contains("32 MiB of keys");
+    }
   }
 
   @Test
@@ -105,6 +190,26 @@ final class ConsoleApiTest {
   void numberOfRangesIsBounded() throws Exception {
     assertThat(get("sizes?" + (PERMITTED + "&").repeat(32)).statusCode()).isEqualTo(200);
     assertThat(get("sizes?" + (PERMITTED + "&").repeat(33)).body()).contains("at most 32 ranges");
+  }
+
+  private static String undo(String prefix, long deleted, String more) {
+    return "{ask:Undo,prefix:'%s',only:'',except:'',namespace:'',deleted:'%d',run:one%s}"
+        .formatted(base64(prefix), deleted, more);
+  }
+
+  private static String ask(HttpServer member, String question) throws Exception {
+    return member.post(pathOf(question), "").body();
+  }
+
+  private HttpRequest.Builder inspect(String question, String login) {
+    return server
+        .request(pathOf(question))
+        .header("Authorization", login)
+        .POST(HttpRequest.BodyPublishers.noBody());
+  }
+
+  private static String pathOf(String question) {
+    return "/console/api/inspect?question=" + URLEncoder.encode(question, UTF_8);
   }
 
   private HttpResponse<String> get(String query) throws Exception {

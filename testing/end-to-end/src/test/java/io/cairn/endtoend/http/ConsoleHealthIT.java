@@ -122,6 +122,13 @@ final class ConsoleHealthIT {
       browser.awaitText("its value");
       assertThat(browser.text()).contains("may be out of date", "1 problem");
 
+      browser.click("button", "Edit");
+      browser.click("button", "Save");
+      browser.awaitText("Not saved: The member has no leader");
+      browser.click("button", "Cancel");
+      browser.click("a", "Undo");
+      browser.awaitIn("main .bad", "The member has no leader");
+
       // With an engine that needs no majority, the same outage has different remedies.
       browser.click("a", "Cluster");
       var _ = browser.run(NEEDS_NO_MAJORITY);

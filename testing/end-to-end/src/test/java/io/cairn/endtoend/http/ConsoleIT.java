@@ -86,10 +86,15 @@ final class ConsoleIT {
 
     browser.click("button", "Save");
 
-    browser.awaitText("Another client has changed shared, so nothing was done");
-    browser.awaitText("theirs");
-    assertThat(browser.text()).contains("Your text, which was not saved", "edited");
+    browser.awaitText("Not saved: shared has changed since you opened it.");
+    assertThat(browser.text()).contains("theirs");
+    assertThat(browser.valueOf("dialog textarea")).isEqualTo("edited");
     assertThat(server.get("/kv/shared").body()).isEqualTo("theirs");
+
+    browser.click("button", "Save anyway");
+
+    browser.awaitText("Saved shared.");
+    assertThat(server.get("/kv/shared").body()).isEqualTo("edited");
   }
 
   @Test
@@ -112,7 +117,7 @@ final class ConsoleIT {
             """);
 
     browser.press(Browser.ENTER);
-    browser.awaitText("Not saved: The member does not respond.");
+    browser.awaitText("The outcome is unknown. The member does not respond.");
     browser.click("button", "Save");
 
     browser.awaitText("Saved kept.");

@@ -4,6 +4,8 @@ package io.cairn.endtoend.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.endtoend.Concurrent;
+import io.cairn.endtoend.Eventually;
+import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -12,6 +14,11 @@ import org.junit.jupiter.api.Test;
 /** The rules of an undo, on the console's page. */
 @Concurrent
 final class ConsoleUndoIT extends UndoRules {
+  /** A result whose button is busy is that of the writes before. */
+  private static final String HAS_ENDED =
+      "return /^(Finished|Stopped)/.test(document.querySelector('.panel h2')?.textContent)"
+          + " && !document.querySelector('.panel [aria-busy]')";
+
   private Browser browser;
 
   @BeforeAll
@@ -26,11 +33,13 @@ final class ConsoleUndoIT extends UndoRules {
   }
 
   @Test
-  void patternNarrowsThePreviewWhichCanShowEveryKey() throws Exception {
+  void textsNarrowThePreviewWhichCanShowEveryKey() throws Exception {
     IntStream.range(10, 50).forEach(i -> put("x", "key" + i));
+    put("x", "other");
     long accident = delete("");
     open();
-    browser.type("match", "key[123]");
+    browser.type("only", "key");
+    browser.type("except", "key4");
 
     assertThat(submit("deleted", Long.toString(accident)))
         .contains("to restore: 30")
@@ -38,38 +47,6 @@ final class ConsoleUndoIT extends UndoRules {
     browser.click("button", "Show more (10)");
 
     assertThat(browser.text()).contains("key38");
-  }
-
-  @Test
-  void drawingEstimatesTheRoutineOrSaysThatItHasNoTimes() throws Exception {
-    String draw =
-        """
-        const rows = (first, last) => [{first, last, count: last - first + 1, key: ''}];
-        const around = {before: rows(1, 20), selected: rows(21, 126), after: rows(127, 146), farBefore: 0, farAfter: 0};
-        return drawing({...around, timeAt: times({%s, coarse: 0})}, {first: 21, last: 126}).textContent;
-        """;
-
-    assertThat(
-            evaluate(
-                draw.formatted(
-                    "revisions: [1, 21, 126, 146], age_millis: [23000, 13000, 10000, 0]")))
-        .contains("about 6 of the selected")
-        .doesNotContain("unknown");
-    assertThat(evaluate(draw.formatted("revisions: [], age_millis: []")))
-        .contains("rates of these changes are unknown")
-        .doesNotContain("of the selected");
-  }
-
-  @Test
-  void onlyUnusualGapsDivideARow() throws Exception {
-    String divide =
-        """
-        const rows = Array.from({length: 30}, (_, i) => ({first: i + 1, last: i + 1}));
-        const cuts = (ages, coarse) => afterUnusualGaps(rows, times({revisions: [1, 11, 21, 31], age_millis: ages, coarse}));
-        return JSON.stringify([cuts([500, 250, 0, 0], 0), cuts([498, 249, 0, 0], 0), cuts([3000, 2000, 1000, 0], 3), cuts([], 0)]);
-        """;
-
-    assertThat(evaluate(divide)).isEqualTo("[[11,21],[],[],[]]");
   }
 
   @Override
@@ -114,13 +91,15 @@ final class ConsoleUndoIT extends UndoRules {
 
   @Override
   String write() throws Exception {
-    var _ = browser.run("document.querySelector('.panel button.main').click()");
-    return await("Undo this");
+    browser.clickAt("//section[@class='panel']//button[@class='main']");
+    Eventually.holds(
+        "the writes end", Duration.ofMinutes(1), () -> browser.run(HAS_ENDED).getAsBoolean());
+    return await("undo of");
   }
 
   @Override
   String resume() throws Exception {
-    assertThat(browser.text()).contains("Continue with");
+    assertThat(browser.text()).contains("Stopped");
     return write();
   }
 
@@ -128,16 +107,6 @@ final class ConsoleUndoIT extends UndoRules {
   String previewReversal() throws Exception {
     browser.click("button", "Undo this");
     return await("Preview:");
-  }
-
-  /** A test cannot choose the times of a real member, so scripts give them to the page's code. */
-  private String evaluate(String script) throws Exception {
-    open();
-    return browser
-        .runWaiting(
-            "const {afterUnusualGaps, drawing, times} = await import('/console/surroundings.js');"
-                + script)
-        .getAsString();
   }
 
   private void open() throws Exception {

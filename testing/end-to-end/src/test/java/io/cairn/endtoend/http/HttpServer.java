@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.cairn.distribution.Distribution;
 import io.cairn.distribution.EmbeddedServer;
 import io.cairn.distribution.standard.StandardDistribution;
+import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.PutRequest;
@@ -81,6 +82,11 @@ final class HttpServer implements AutoCloseable {
     post("/v3/auth/user/add", "{\"name\":\"%s\",\"password\":\"%s\"}".formatted(name, PASSWORD));
     post("/v3/auth/role/add", "{\"name\":\"%s\"}".formatted(name));
     post("/v3/auth/user/grant", "{\"user\":\"%s\",\"role\":\"%s\"}".formatted(name, name));
+  }
+
+  /** Changes users, roles or authentication without access control. */
+  void administer(AuthRequest request) {
+    var _ = store().auth().execute(Caller.LOCAL, request).toCompletableFuture().join();
   }
 
   void permitReading(String role, String key, String end) throws Exception {

@@ -1,0 +1,61 @@
+// What a page shows is in its URL, `#page/subject?options`, so that a reload or a new login continues there.
+
+import {show} from './bytes.js';
+import {el} from './page.js';
+
+/** The `page`, the `subject` and the `options` of the current URL. */
+export function here() {
+  const [, page, subject = '', query = ''] = /^#?([^/?]*)(?:\/([^?]*))?(?:\?(.*))?$/s.exec(location.hash);
+  return {page, subject: decoded(subject), options: Object.fromEntries(new URLSearchParams(query))};
+}
+
+/** An address that the user typed may contain a percent sign that is not an escape. */
+function decoded(subject) {
+  try {
+    return decodeURIComponent(subject);
+  } catch {
+    return subject;
+  }
+}
+
+/** Options without a value are left out. */
+export function addressOf(page, subject, options = {}) {
+  const query = String(new URLSearchParams(Object.entries(options).filter(([, value]) => value)));
+  return `#${page}/${encodeURIComponent(subject)}${query && '?'}${query}`;
+}
+
+/** The address of a key or folder. `exact` says that a name that ends with the separator is a key. */
+export function keyAddress(key, {exact = false} = {}) {
+  const {separator} = here().options;
+  const name = show(key);
+  return addressOf('keys', name, {separator, exact: exact && name.endsWith(separator ?? '/')});
+}
+
+export function keyLink(key, {label = show(key), exact = true} = {}) {
+  return el('a', {class: 'key', href: keyAddress(key, {exact})}, label);
+}
+
+/** Notes in the URL what the page of `signal` has begun to show, unless the user has left that page. */
+export function remember(signal, changes, subject = here().subject) {
+  const {page, options} = here();
+  const address = addressOf(page, subject, {...options, ...changes});
+  if (!signal.aborted && address !== location.hash) {
+    history.replaceState(null, '', address);
+  }
+}
+
+/** Opens an address. The page is built again even if the address is the current one. */
+export function go(address) {
+  if (address !== location.hash) {
+    history.pushState(null, '', address);
+  }
+  dispatchEvent(new Event('hashchange'));
+}
+
+/** A selection whose value is an option of the URL. */
+export function choice(name, values, signal, changed) {
+  return el('select', {name, onchange: ({target}) => {
+    remember(signal, {[name]: target.value});
+    changed();
+  }}, values.map((value) => el('option', {selected: value === here().options[name]}, value)));
+}

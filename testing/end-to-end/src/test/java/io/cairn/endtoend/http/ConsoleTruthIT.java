@@ -1,0 +1,376 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.endtoend.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.client.CairnClient;
+import io.cairn.client.Keys;
+import io.cairn.client.Lease;
+import io.cairn.client.Op;
+import io.cairn.distribution.standard.StandardDistribution;
+import io.cairn.endtoend.Concurrent;
+import io.cairn.environment.FreePorts;
+import io.cairn.spi.store.AuthRequest;
+import io.cairn.spi.store.Refusal;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The console says what has happened, and drops nothing in silence. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Concurrent
+final class ConsoleTruthIT {
+  private final WriteFaults faults = new WriteFaults();
+  private HttpServer server;
+  private CairnClient store;
+  private Browser browser;
+
+  @BeforeAll
+  void start(@TempDir Path directory) throws Exception {
+    server = HttpServer.start(new StandardDistribution().with(faults), directory);
+    store = CairnClient.of(server.store());
+    browser =
+        Browser.start(directory).orElseThrow(() -> new IllegalStateException("needs Chromium"));
+  }
+
+  @BeforeEach
+  void leavePage() throws Exception {
+    faults.clear();
+    browser.open("about:blank");
+  }
+
+  @AfterAll
+  void stop() throws Exception {
+    browser.close();
+    store.close();
+    server.close();
+  }
+
+  @Test
+  void pageEndsWithItsLoginAndContinuesForTheSameUser(@TempDir Path directory) throws Exception {
+    String[] options = {
+      "--backend=sqlite",
+      "--bcrypt-cost=4",
+      "--listen-client-urls=http://127.0.0.1:" + FreePorts.next()
+    };
+    try (HttpServer closed = HttpServer.start(directory, options)) {
+      closed.putLocally("secret", "classified");
+      closed.addUser("root");
+      closed.addUser("shop");
+      closed.post("/v3/auth/enable", "{}");
+      browser.open(closed.console("changes/live"));
+      browser.logIn("root");
+      browser.awaitText("Waiting for changes");
+      closed.putLocally("live/1", "before the restart");
+      browser.awaitText("before the restart");
+    }
+    try (HttpServer closed = HttpServer.start(directory, options)) {
+      closed.putLocally("live/2", "after the restart");
+      browser.awaitText("This cluster requires authentication");
+      assertThat(browser.source()).doesNotContain("before the restart");
+      browser.logIn("root");
+      browser.awaitText("after the restart");
+      assertThat(browser.text()).contains("before the restart");
+
+      browser.click("a", "Transaction");
+      operation("Then", "secret", "read", "");
+      browser.click("button", "Run");
+      browser.awaitText("classified");
+      var _ = browser.run("sessionStorage.setItem('cairn-token', 'ended.1')");
+      browser.awaitText("This cluster requires authentication");
+      browser.logIn("shop");
+      browser.awaitText("Log out shop");
+      browser.awaitText("Otherwise");
+      assertThat(browser.source()).doesNotContain("classified");
+      assertThat(browser.valueOf("form input")).isEmpty();
+
+      browser.open(closed.console("keys/closed%2F"));
+      browser.awaitText("The folder has no keys that shop may read.");
+      browser.open(closed.console("undo/"));
+      browser.awaitText("An undo needs permission to read all keys");
+
+      browser.click("button", "Log out shop");
+      browser.awaitText("This cluster requires authentication");
+      closed.administer(new AuthRequest.Disable());
+      browser.awaitText("The history begins");
+    }
+  }
+
+  @Test
+  void doubleClickRunsATransactionOnce() throws Exception {
+    var runs = new AtomicInteger();
+    faults.set(_ -> runs.incrementAndGet());
+    browser.open(server.console("transaction"));
+    operation("Then", "once", "store the value", "x");
+
+    browser.doubleClick("Run", "Result at revision");
+    operation("Then", "twice", "store the value", "x");
+    browser.click("button", "Run");
+
+    browser.awaitText("store twice");
+    assertThat(runs).hasValue(2);
+  }
+
+  @Test
+  void transactionWithALongResultSaysThatItRan() throws Exception {
+    store.put("large", "x".repeat(900_000));
+    browser.open(server.console("transaction"));
+    operation("Then", "beside", "store the value", "x");
+    browser.clickAt("//section[h2='Then']/button");
+    operation("Then", "large", "read", "");
+    browser.clickAt("//section[h2='If all of these hold']/button");
+    operation("If all of these hold", "absent", "was last changed at revision", "0 ");
+
+    browser.click("button", "Run");
+
+    browser.awaitText("Done. The conditions held.");
+    assertThat(browser.text()).contains("stored", "Show more");
+  }
+
+  @Test
+  void saveWithoutAResultHasAnUnknownOutcomeAndBlamesNobody() throws Exception {
+    faults.set(request -> {
+      faults.clear();
+      WriteFaults.applyUnseen(request, store);
+      throw Refusal.UNAVAILABLE.because("lost");
+    });
+    newKey("unknown", "");
+
+    browser.awaitText("The outcome is unknown");
+    assertThat(browser.text()).doesNotContain("Not saved");
+    browser.click("button", "Save");
+
+    browser.awaitText("unknown has this value already.");
+  }
+
+  @Test
+  void refusedKeyLeavesNoLease() throws Exception {
+    String leases = server.post("/v3/lease/leases", "{}").body();
+    faults.set(_ -> {
+      throw Refusal.INVALID_ARGUMENT.because("not this one");
+    });
+    newKey("refused", "1 30");
+    browser.awaitText("the TTL must be a duration");
+
+    browser.type("ttl", "1h 30");
+    browser.click("button", "Save");
+
+    browser.awaitText("not this one");
+    assertThat(browser.text()).contains("Not saved");
+    assertThat(server.post("/v3/lease/leases", "{}").body()).isEqualTo(leases);
+  }
+
+  @Test
+  void runningActionCannotBeCancelled() throws Exception {
+    store.put("slow", "x");
+    var release = new CompletableFuture<Void>();
+    faults.set(_ -> release.join());
+    browser.open(server.console("keys/slow"));
+    browser.click("button", "Delete");
+    browser.click("dialog//button", "Delete");
+
+    try {
+      browser.click("button", "Cancel");
+      browser.press(Browser.ESCAPE, Browser.ESCAPE);
+      assertThat(browser.text()).contains("cannot be cancelled");
+    } finally {
+      release.complete(null);
+    }
+
+    browser.awaitText("Deleted slow.");
+  }
+
+  @Test
+  void confirmationCountsTheKeysThatALeaseHasAtThatMoment() throws Exception {
+    try (Lease lease = store.lease(Duration.ofMinutes(10))) {
+      String id = Long.toHexString(lease.id());
+      browser.open(server.console("leases"));
+      browser.awaitText(id);
+      store.put("leased/1", "x", lease);
+      store.put("leased/2", "x", lease);
+
+      browser.clickAt("//tr[contains(., '" + id + "')]//button");
+      browser.awaitText("This deletes 2 keys.");
+      store.put("leased/3", "x", lease);
+      browser.click("dialog//button", "Revoke");
+      browser.awaitText("This deletes 3 keys.");
+      assertThat(store.count(Keys.prefix("leased/"))).isEqualTo(3);
+
+      browser.click("button", "Revoke anyway");
+      browser.awaitText("Revoked lease " + id);
+    }
+  }
+
+  @Test
+  void noRoleIsPreselectedAndRootIsOfferedOnANewStore() throws Exception {
+    server.post("/v3/auth/user/add", "{\"name\":\"ann\",\"options\":{\"no_password\":true}}");
+    browser.open(server.console("access"));
+
+    browser.click("button", "Grant role");
+    browser.awaitText("Grant a role to ann");
+    assertThat(browser.valueOf("dialog select")).isEmpty();
+    browser.click("option", "root");
+    browser.click("button", "Grant");
+
+    browser.awaitText("root ×");
+  }
+
+  @Test
+  void keyReturnsWithoutItsEndedLeaseAndTheEditorRemovesATtl() throws Exception {
+    try (Lease lease = store.lease(Duration.ofMinutes(10))) {
+      store.put("ended", "x", lease);
+    }
+    browser.open(server.console("keys/ended"));
+    browser.click("button", "Restore");
+    browser.click("dialog//button", "Restore");
+    browser.click("button", "Restore anyway");
+    browser.awaitText("Restored the value");
+    assertThat(store.get("ended").orElseThrow().lease()).isZero();
+
+    try (Lease lease = store.lease(Duration.ofMinutes(10))) {
+      store.put("ended", "x", lease);
+      browser.reload();
+      browser.click("button", "Edit");
+      browser.type("ttl", "none");
+      browser.type("value", "a longer value");
+      browser.click("button", "Save");
+      browser.awaitText("Saved ended.");
+    }
+
+    assertThat(store.get("ended")).isPresent();
+    browser.awaitIn(".list", "ended14 B");
+  }
+
+  @Test
+  void rowsThatAreLeftOutAreCounted() throws Exception {
+    fill("rows/", 2100);
+    browser.open(server.console("keys/rows%2F"));
+    for (int page = 1; page <= 10; page++) {
+      browser.click("button", "More");
+    }
+    browser.awaitText("The list begins at entry 101.");
+
+    browser.click("button", "Watch");
+    browser.awaitText("Waiting for changes");
+    store.delete(Keys.prefix("rows/"));
+
+    browser.awaitText("2,100 changes, of which the newest 500 are shown");
+  }
+
+  @Test
+  void watchGoesOnAfterACompactionAndNamesTheGap() throws Exception {
+    long from = store.put("elsewhere", "1");
+    store.put("elsewhere", "2");
+    store.compact(store.put("elsewhere", "3"));
+
+    browser.open(server.console("changes/quiet?from=" + from));
+    browser.awaitText("The revisions %d to %d have been compacted".formatted(from, from + 1));
+    store.put("quiet/key", "still watched");
+
+    browser.awaitText("still watched");
+  }
+
+  @Test
+  void undoGoesOnWithoutItsPage() throws Exception {
+    fill("undone/", 1300);
+    store.delete(Keys.prefix("undone/"));
+    var writes = new AtomicInteger();
+    var release = new CompletableFuture<Void>();
+    faults.set(_ -> {
+      if (writes.incrementAndGet() == 35) {
+        release.join();
+      }
+    });
+    browser.open(server.console("undo/undone%2F"));
+    browser.click("button", "Restore these");
+
+    try {
+      browser.click("button", "Write 1,300 keys");
+      browser.awaitText("so far");
+      browser.click("a", "Leases");
+      browser.awaitText("The undo goes on.");
+    } finally {
+      release.complete(null);
+    }
+    browser.click("a", "Undo");
+    browser.click("a", "Your last undo");
+    browser.reload();
+
+    browser.awaitText("Deleted keys restored: 1,300");
+    assertThat(store.count(Keys.prefix("undone/"))).isEqualTo(1300);
+  }
+
+  @Test
+  void reloadShowsTheSameKeyTabSearchAndOrder() throws Exception {
+    store.put("same/", "of the key that looks like a folder");
+    store.put("same/deep/needle", "x");
+    browser.open(server.console("keys/same%2F"));
+    browser.click("button", "same/");
+    browser.awaitText("looks like a folder");
+    browser.reload();
+    browser.awaitText("looks like a folder");
+
+    browser.type("wanted", "needle" + Browser.ENTER);
+    browser.click("button", "same/deep/needle");
+    browser.click("button", "History");
+    browser.reload();
+    browser.awaitText("This was the first version.");
+    browser.awaitIn(".list", "same/deep/needle");
+    browser.awaitIn(".path a:last-child", "same/");
+
+    browser.click("a", "Load");
+    browser.click("option", "Time");
+    browser.reload();
+    browser.awaitText("Sort by");
+    assertThat(browser.valueOf("[name=order]")).isEqualTo("Time");
+  }
+
+  @Test
+  void skipLinkMovesOnlyTheFocus() throws Exception {
+    browser.open(server.console("keys/"));
+    browser.awaitText("New key");
+
+    var _ = browser.run("document.querySelector('.skip').focus()");
+    browser.press(Browser.ENTER);
+
+    assertThat(browser.run("return location.hash").getAsString()).isEqualTo("#keys/");
+    assertThat(browser.run("return view.contains(document.activeElement)").getAsBoolean()).isTrue();
+  }
+
+  private void newKey(String key, String ttl) throws Exception {
+    browser.open(server.console("keys"));
+    browser.click("button", "New key");
+    browser.type("key", key);
+    browser.type("value", "typed");
+    browser.type("ttl", ttl);
+    browser.click("button", "Save");
+  }
+
+  /** Fills in the last row of a part of the transaction. */
+  private void operation(String part, String key, String kind, String value) throws Exception {
+    String row = "(//section[h2='%s']/div/div)[last()]".formatted(part);
+    browser.typeAt(row + "/input", key);
+    browser.clickAt(row + "//option[.='" + kind + "']");
+    if (!value.isEmpty()) {
+      browser.typeAt(row + "/textarea", value);
+    }
+  }
+
+  private void fill(String prefix, int count) {
+    for (int from = 0; from < count; from += 100) {
+      var _ =
+          store.atomically(
+              IntStream.range(from, from + 100)
+                  .mapToObj(i -> Op.put(prefix + i, "x"))
+                  .toArray(Op[]::new));
+    }
+  }
+}
