@@ -149,6 +149,10 @@ final class Inspector {
   }
 
   private CompletionStage<Changes> changes(Caller caller, Question.History history) {
+    Reason refusal = kernel.memberStatus().rejectionWithoutLeader(caller);
+    if (refusal != null) {
+      return StoreFutures.refused(refusal);
+    }
     long until = history.until() > 0 ? history.until() : Long.MAX_VALUE;
     // The first request shows the range to the interceptors and the audit log.
     return kv.usage(caller, new RangeUsage.Request(history.range(), 0, 1))
