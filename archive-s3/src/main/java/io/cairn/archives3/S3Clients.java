@@ -153,14 +153,9 @@ final class S3Clients {
     try {
       text = SecretFile.read(file).text();
     } catch (IOException e) {
+      // The path is left out, because it may be the credentials themselves.
       throw new IllegalArgumentException(
-          "cannot read --"
-              + S3ArchivePlugin.CREDENTIALS_FILE
-              + " '"
-              + file
-              + "': "
-              + e.getMessage(),
-          e);
+          "cannot read --" + S3ArchivePlugin.CREDENTIALS_FILE + ": " + e.getMessage(), e);
     }
     String problem =
         "--%s '%s' needs a section [default] with aws_access_key_id and aws_secret_access_key"

@@ -56,7 +56,7 @@ public final class ClientContexts {
           KeyMaterial.of(
               PemFile.read(files.certificate()),
               PemFile.read(files.key()),
-              files.password().isPresent() ? PemFile.read(files.password().get()) : null);
+              files.password().isPresent() ? PemFile.readPassword(files.password().get()) : null);
     }
     return create(
         own,

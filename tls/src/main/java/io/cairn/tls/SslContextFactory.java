@@ -53,15 +53,16 @@ record SslContextFactory(
   /** Reads all files that the role needs. */
   Map<Path, PemFile> read() throws IOException {
     List<Path> paths = new ArrayList<>();
-    credentials.ifPresent(own -> {
-      paths.addAll(List.of(own.certificate(), own.key()));
-      own.password().ifPresent(paths::add);
-    });
+    credentials.ifPresent(own -> paths.addAll(List.of(own.certificate(), own.key())));
     port.authorities().ifPresent(paths::add);
     port.revoked().ifPresent(paths::add);
     Map<Path, PemFile> files = new LinkedHashMap<>();
     for (Path path : paths) {
       files.put(path, PemFile.read(path));
+    }
+    Optional<Path> password = credentials.flatMap(Credentials::password);
+    if (password.isPresent()) {
+      files.put(password.get(), PemFile.readPassword(password.get()));
     }
     return files;
   }

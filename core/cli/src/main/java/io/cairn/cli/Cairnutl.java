@@ -23,11 +23,9 @@ import io.cairn.cli.snapshot.SnapshotStatusCommand;
 import io.cairn.environment.TypedText;
 import io.cairn.operations.BackendSource;
 import io.cairn.operations.ClusterFounding;
-import io.cairn.operations.SecretFilter;
 import io.cairn.operations.ToolException;
 import java.io.PrintStream;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
@@ -63,24 +61,23 @@ public final class Cairnutl {
   public int run(List<String> arguments) {
     CommandLine line = parser(arguments);
     CommandSpec root = line.getCommandSpec();
-    Terminal filtered =
-        new Terminal(terminal.out(), SecretFilter.around(terminal.err(), arguments));
     try {
       for (int i = 0; i < arguments.size(); i++) {
         ToolException.requireDecoded("argument " + (i + 1), arguments.get(i));
       }
       return execute(
           line.parseArgs(ArgumentOrder.commandsFirst(root, arguments).toArray(String[]::new)),
-          filtered);
+          terminal);
     } catch (ParameterException e) {
       String command = e.getCommandLine().getCommandSpec().qualifiedName();
-      PrintStream err =
-          SecretFilter.around(terminal.err(), withoutCommands(arguments, e.getCommandLine()));
+      PrintStream err = terminal.err();
       err.println("Error: " + message(e, command));
       err.println("Run '" + command + " --help' for usage.");
       return 1;
     } catch (ToolException e) {
-      filtered.err().println("Error: " + e.getMessage());
+      terminal
+          .err()
+          .println("Error: " + TypedText.withoutUrlPasswords(String.valueOf(e.getMessage())));
       return e.exitCode();
     }
   }
@@ -140,16 +137,6 @@ public final class Cairnutl {
     return line;
   }
 
-  /** Leaves out the arguments that name a subcommand but for their last character. */
-  private static List<String> withoutCommands(List<String> arguments, CommandLine group) {
-    Set<String> names = group.getSubcommands().keySet();
-    return arguments.stream()
-        .filter(argument ->
-            names.stream()
-                .noneMatch(name -> name.regionMatches(0, argument, 0, argument.length() - 1)))
-        .toList();
-  }
-
   private static int execute(ParseResult parsed, Terminal terminal) throws ToolException {
     ParseResult last = parsed;
     while (last.hasSubcommand()) {
@@ -178,6 +165,11 @@ public final class Cairnutl {
       case MissingParameterException missing
           when missing.getMissing().getFirst() instanceof CommandLine.Model.OptionSpec option ->
           "flag needs an argument: " + option.longestName();
+      // The library's message would repeat the value.
+      case ParameterException _
+          when wrong.getArgSpec() instanceof CommandLine.Model.OptionSpec option
+              && wrong.getValue() != null ->
+          "invalid argument for \"%s\" flag".formatted(option.longestName());
       default -> String.valueOf(wrong.getMessage()).lines().collect(Collectors.joining(" "));
     };
   }
@@ -191,7 +183,7 @@ public final class Cairnutl {
             || command.equals(NAME + " snapshot")
             || command.equals(NAME + " archive")
             || command.equals(NAME + " endpoint")
-        ? "unknown command \"%s\" for \"%s\"".formatted(first, command)
-        : "unexpected argument \"%s\" for \"%s\"".formatted(TypedText.value(first), command);
+        ? "unknown command \"%s\" for \"%s\"".formatted(TypedText.name(first), command)
+        : "unexpected argument for \"%s\"".formatted(command);
   }
 }

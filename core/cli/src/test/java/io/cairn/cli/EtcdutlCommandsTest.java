@@ -68,7 +68,7 @@ final class EtcdutlCommandsTest {
     assertThat(ToolRun.of("hashkv"))
         .isEqualTo(new ToolRun(1, "", "Error: accepts 1 arg(s), received 0\n"));
     assertThat(ToolRun.of("hashkv", file, "--rev", "x").err())
-        .startsWith("Error: invalid argument \"x\" for \"--rev\" flag");
+        .startsWith("Error: invalid argument for \"--rev\" flag");
     assertThat(ToolRun.of("hashkv", file, "-w", "protobuf"))
         .isEqualTo(new ToolRun(4, "", "Error: protobuf not supported as output format\n"));
   }
@@ -136,7 +136,7 @@ final class EtcdutlCommandsTest {
     assertThat(ToolRun.of("--timeout=0", "defrag", "--data-dir", data.toString()).exitCode())
         .isZero();
     assertThat(ToolRun.of("--timeout=5", "defrag", "--data-dir", data.toString()).err())
-        .contains("invalid argument \"5\" for \"--timeout\" flag: time: invalid duration \"5\"");
+        .contains("invalid argument for \"--timeout\" flag: it must be a duration");
   }
 
   /** Runbooks run the command after an upgrade, when there is nothing left to migrate. */

@@ -212,7 +212,7 @@ final class MigrateTest {
                   + "Run 'cairnutl migrate --help' for usage."),
           new Wrong(
               "migrate D",
-              "Error: unexpected argument \"D\" for \"cairnutl migrate\"\n"
+              "Error: unexpected argument for \"cairnutl migrate\"\n"
                   + "Run 'cairnutl migrate --help' for usage."),
           new Wrong(
               "emigrate",

@@ -196,7 +196,7 @@ final class SnapshotTest {
     assertThat(run("snapshot", "status", file, "-w", "yaml"))
         .isEqualTo(new ToolRun(4, "", "Error: unsupported output format\n"));
     assertThat(run("snapshot", "restore", file, "--bump-revision=-1", "--mark-compacted").err())
-        .startsWith("Error: invalid argument \"-1\" for \"--bump-revision\" flag");
+        .startsWith("Error: invalid argument for \"--bump-revision\" flag");
     assertThat(run("snapshot", "restore", file, "--mark-compacted", "--bump-revision=0").exitCode())
         .isEqualTo(128);
     assertThat(run("snapshot", "restor3", file).err())

@@ -40,7 +40,7 @@ public final class OptionValues {
   public boolean isOn(String name) throws ToolException {
     String given = Objects.requireNonNullElse(values.getOrDefault(name, ""), "true");
     if (!given.matches("(?i)true|false|")) {
-      throw invalid(name, given, "true or false");
+      throw ToolException.invalidValue(name, "true or false");
     }
     return Boolean.parseBoolean(given);
   }
@@ -57,13 +57,8 @@ public final class OptionValues {
       number = -1;
     }
     if (number < 0) {
-      throw invalid(name, text(name), "a non-negative integer");
+      throw ToolException.invalidValue(name, "a non-negative integer");
     }
     return number;
-  }
-
-  private static ToolException invalid(String name, String given, String expected) {
-    return new ToolException(
-        "invalid argument \"%s\" for \"%s\" flag: it must be %s".formatted(given, name, expected));
   }
 }

@@ -39,6 +39,12 @@ public class ToolException extends Exception {
     this.exitCode = GENERAL;
   }
 
+  /** Rejects the value of an option without repeating it, because it may be a misplaced secret. */
+  public static ToolException invalidValue(String option, String expected) {
+    return new ToolException(
+        "invalid argument for \"%s\" flag: it must be %s".formatted(option, expected));
+  }
+
   /** Refuses the argument or variable {@code what} if its text could not be decoded. */
   public static void requireDecoded(String what, String text) throws ToolException {
     Optional<String> error = TypedText.findDecodingError(what, text);

@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cairn.environment.DirectoryStore;
 import io.cairn.environment.FileFailure;
-import io.cairn.environment.TypedText;
 import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.member.FirstState;
 import io.cairn.member.InitialCluster;
@@ -14,7 +13,6 @@ import io.cairn.member.StartRefusal;
 import io.cairn.operations.ClusterFounding;
 import io.cairn.operations.OptionValues;
 import io.cairn.operations.ProgressLine;
-import io.cairn.operations.SecretFilter;
 import io.cairn.operations.ToolException;
 import io.cairn.operations.restore.ArchiveRestore;
 import io.cairn.operations.restore.OpenArchive;
@@ -35,7 +33,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -242,12 +239,8 @@ final class InitialRestore implements FirstState {
     }
   }
 
-  /** The refusal has no cause, whose message could show a secret that was typed as a value. */
-  private StartRefusal failure(String message) {
-    List<String> typed = new ArrayList<>(options.arguments());
-    typed.add(file().toString());
-    return new StartRefusal(
-        "--initial-restore has failed: " + TypedText.hide(message, SecretFilter.suspects(typed)));
+  private static StartRefusal failure(String message) {
+    return new StartRefusal("--initial-restore has failed: " + message);
   }
 
   private RestoredMember.Target soleMember(Path dataDir, String token) {

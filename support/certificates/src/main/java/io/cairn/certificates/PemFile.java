@@ -56,10 +56,19 @@ public record PemFile(Path path, String content) {
   private static final Pattern CERTIFICATE = Pattern.compile("(X509 )?CERTIFICATE");
 
   public static PemFile read(Path path) throws IOException {
+    return read(path, "'" + path + "'");
+  }
+
+  /** Reads the file of a key's password. An error omits the path, which may be the password. */
+  public static PemFile readPassword(Path path) throws IOException {
+    return read(path, "the password file of the key");
+  }
+
+  private static PemFile read(Path path, String name) throws IOException {
     try {
       return new PemFile(path, new String(SecretFile.read(path).bytes(), ISO_8859_1));
     } catch (IOException e) {
-      throw new IOException("cannot read '" + path + "': " + e.getMessage(), e);
+      throw new IOException("cannot read " + name + ": " + e.getMessage(), e);
     }
   }
 

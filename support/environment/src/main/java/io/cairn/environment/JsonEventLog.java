@@ -16,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Pattern;
 
 /**
  * Writes events as lines, in the two forms of etcd's logs: JSON objects with the keys {@code
@@ -43,9 +42,6 @@ public final class JsonEventLog implements AdjustableLog {
   private static final DateTimeFormatter TIME_WITH_OFFSET =
       DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSSxx", Locale.ROOT);
   private static final StackWalker STACK = StackWalker.getInstance();
-
-  /** etcd's API accepts a password in the URL of a member, and many events name those URLs. */
-  private static final Pattern URL_PASSWORD = Pattern.compile("(://[^/@:\\s\"\\\\]*+:)[^/\\s\"]*@");
 
   private final List<OutputStream> outputs;
   private final Form form;
@@ -91,9 +87,8 @@ public final class JsonEventLog implements AdjustableLog {
           case JSON -> json(level, now, caller, message, fields);
           case CONSOLE -> console(level, now, caller, message, fields);
         };
-    if (line.indexOf('@') >= 0) {
-      line = URL_PASSWORD.matcher(line).replaceAll("$1" + TypedText.HIDDEN + "@");
-    }
+    // etcd's API accepts a password in the URL of a member, and many events name those URLs.
+    line = TypedText.withoutUrlPasswords(line);
     write(level, message, now.getEpochSecond(), line.getBytes(StandardCharsets.UTF_8));
   }
 

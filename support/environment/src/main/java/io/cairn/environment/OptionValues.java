@@ -31,6 +31,17 @@ public final class OptionValues {
     };
   }
 
+  /** Completes "it must be" for a value that {@link #normalize} has rejected. */
+  public static String describe(Option.Type type) {
+    return switch (type) {
+      case BOOL -> "true or false";
+      case UNSIGNED -> "a non-negative integer";
+      case SIGNED -> "an integer";
+      case DURATION -> "a duration with a unit, such as 5s";
+      case URLS, WORDS, TEXT -> "a string";
+    };
+  }
+
   /**
    * An empty list of URLs keeps the default, as in etcd. Scripts pass one if a variable is unset.
    */

@@ -29,8 +29,7 @@ public final class GlobalOptions {
     try {
       nanos = GoDuration.parse(given == null ? TIMEOUT_DEFAULT : given);
     } catch (IllegalArgumentException e) {
-      throw new ToolException(
-          "invalid argument \"%s\" for \"--timeout\" flag: %s".formatted(given, e.getMessage()), e);
+      throw ToolException.invalidValue(TIMEOUT, "a duration with a unit, such as 5s");
     }
     return new LockTimeout(nanos, terminal.err());
   }

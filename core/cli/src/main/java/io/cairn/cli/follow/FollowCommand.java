@@ -164,9 +164,9 @@ public final class FollowCommand implements Command {
     }
     for (String word : words) {
       if (!known.contains(word) && !word.startsWith(Finding.PASSWORD_OF)) {
-        throw new ToolException(
-            "invalid argument \"%s\" for \"%s\" flag: the choices are %s and %sUSER"
-                .formatted(word, ACCEPT, String.join(", ", known), Finding.PASSWORD_OF));
+        throw ToolException.invalidValue(
+            ACCEPT,
+            "one of %s and %sUSER".formatted(String.join(", ", known), Finding.PASSWORD_OF));
       }
     }
     return words;
@@ -175,15 +175,14 @@ public final class FollowCommand implements Command {
   private static Duration duration(ParseResult arguments, String name, String absent)
       throws ToolException {
     String given = arguments.matchedOptionValue(name, absent);
-    String invalid = "invalid argument \"%s\" for \"%s\" flag: ".formatted(given, name);
     try {
       Duration duration = Duration.ofNanos(GoDuration.parse(given));
       if (!duration.isPositive()) {
-        throw new ToolException(invalid + "it must be positive");
+        throw ToolException.invalidValue(name, "positive");
       }
       return duration;
     } catch (IllegalArgumentException e) {
-      throw new ToolException(invalid + e.getMessage(), e);
+      throw ToolException.invalidValue(name, "a duration with a unit, such as 5s");
     }
   }
 

@@ -53,7 +53,9 @@ public final class EndpointHealthCommand implements Command {
           terminal.out().println(url + " is healthy");
         }
       } catch (ToolException e) {
-        terminal.err().println(TypedText.value(url) + " is unhealthy: " + e.getMessage());
+        terminal
+            .err()
+            .println(TypedText.withoutUrlPasswords(url + " is unhealthy: " + e.getMessage()));
         endpoint.addProperty("health", false);
         endpoint.addProperty("error", e.getMessage());
         areAllHealthy = false;

@@ -3,6 +3,7 @@ package io.cairn.cli.incident;
 
 import io.cairn.environment.Printable;
 import io.cairn.environment.TypedText;
+import io.cairn.operations.StandardPlugin;
 import io.cairn.spi.store.Bytes;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -21,11 +22,6 @@ record NextCommand(Bytes prefix, Map<String, String> options) {
   private static final Pattern BARE = Pattern.compile("[\\w/.,:@%+-]+");
   private static final Pattern UNSEEN = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");
 
-  /** The options of a stranger's archive plugin are known only by their names. */
-  private static final Pattern SECRET =
-      Pattern.compile(
-          "--archive-.*(password|secret|token|key|credential|connection)(?!.*-(file|id)$).*");
-
   static NextCommand of(Bytes prefix, ParseResult arguments) {
     NextCommand command = new NextCommand(prefix, Map.of());
     for (OptionSpec option : arguments.matchedOptions()) {
@@ -40,10 +36,14 @@ record NextCommand(Bytes prefix, Map<String, String> options) {
             command.with(
                 name, arguments.hasMatchedOption("--password") ? value : value.split(":", 2)[0]);
       } else if (!name.equals("--password")) {
-        boolean isSecret =
-            SECRET.matcher(name).matches()
-                || (!name.equals(UndoOptions.MATCH) && TypedText.hasSecret(value));
-        command = command.with(name, isSecret ? TypedText.HIDDEN : value);
+        // The declarations of a stranger's archive plugin are not loaded, so any value may be
+        // secret.
+        boolean isUnknown =
+            option.hidden()
+                && name.startsWith("--archive-")
+                && StandardPlugin.findOwner(name.substring(2)).isEmpty();
+        command =
+            command.with(name, isUnknown ? TypedText.HIDDEN : TypedText.withoutUrlPasswords(value));
       }
     }
     return command;

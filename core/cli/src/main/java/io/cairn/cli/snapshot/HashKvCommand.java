@@ -65,8 +65,7 @@ public final class HashKvCommand implements Command {
     try {
       return Long.parseLong(given);
     } catch (NumberFormatException e) {
-      throw new ToolException(
-          "invalid argument \"" + given + "\" for \"--rev\" flag: it is not a number", e);
+      throw ToolException.invalidValue("--rev", "an integer");
     }
   }
 

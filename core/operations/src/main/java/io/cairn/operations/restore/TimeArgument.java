@@ -39,8 +39,7 @@ public final class TimeArgument {
           given, Instant.now().truncatedTo(ChronoUnit.MILLIS), () -> LocalZone.of(System.getenv()));
     } catch (IllegalArgumentException e) {
       throw new ToolException(
-          "invalid argument \"%s\" for \"%s\" flag: %s".formatted(given, option, e.getMessage()),
-          e);
+          "invalid argument for \"%s\" flag: %s".formatted(option, e.getMessage()), e);
     }
   }
 

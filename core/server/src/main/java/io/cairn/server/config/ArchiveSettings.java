@@ -166,8 +166,8 @@ public final class ArchiveSettings {
     try {
       return ArchiveKeys.parse(SecretFile.read(file.get()).bytes());
     } catch (IOException e) {
-      throw new IOException(
-          "cannot read %s '%s': %s".formatted(KEY_FILE, file.get(), e.getMessage()), e);
+      // The path is left out, because it may be the key itself.
+      throw new IOException("cannot read " + KEY_FILE + ": " + e.getMessage(), e);
     } catch (IllegalArgumentException e) {
       throw new IOException("%s '%s': %s".formatted(KEY_FILE, file.get(), e.getMessage()), e);
     }

@@ -111,7 +111,8 @@ final class ConfigFile {
     Protection protection = new Protection(table, file.values);
     for (String key : file.ignored) {
       String what = "the key '%s' in '%s'".formatted(TypedText.name(key), path);
-      file.errors.check(() -> protection.check(key.replaceFirst("^etcd[-_]", ""), what));
+      file.errors.check(
+          () -> protection.check(key.replaceFirst("^etcd[-_]|^.*-security\\.", ""), what));
     }
     file.errors.throwIfAny();
     return file.values;

@@ -93,7 +93,6 @@ public final class Configuration implements Settings {
     if (flags.containsKey("version") || file.isEmpty()) {
       Map<String, String> values = merge(table, flags, environment, notices);
       if (!namesVersionFlag(arguments)) {
-        new Secrets(table).screen(values);
         checkUnknownVariables(table, values, environment, notices);
       }
       return new Configuration(table, values, notices, false);
@@ -106,10 +105,11 @@ public final class Configuration implements Settings {
             "path",
             file));
     Map<String, String> values = ConfigFile.read(Path.of(file), entries, table, notices);
-    new Secrets(table).screen(values);
     if (!peek(arguments, environment, Protection.ARCHIVE_KEY).isEmpty()) {
       new Protection(table, values)
-          .checkArchiveKey("with --config-file, the flag or variable for the archive's key");
+          .require(
+              Protection.ARCHIVE_KEY,
+              "with --config-file, the flag or variable for the archive's key");
     }
     for (OptionSection section : List.of(InitialUsers.SECTION, FirstStateOptions.SECTION)) {
       List<String> names = section.options().stream().map(Option::name).toList();
@@ -141,9 +141,7 @@ public final class Configuration implements Settings {
 
   private static Path path(String option, String text) {
     try {
-      Path path = Path.of(text);
-      Secrets.screen(option, text);
-      return path;
+      return Path.of(FlagParser.check(Option.text(option, ""), text, "flag -" + option));
     } catch (InvalidPathException e) {
       throw ConfigException.syntax(
           "the value for flag -" + option + " is not a path: " + e.getReason());
@@ -175,7 +173,7 @@ public final class Configuration implements Settings {
 
   /** Returns the command line with secrets redacted. */
   public List<String> withoutSecrets(List<String> arguments) {
-    return new Secrets(table).withoutSecrets(arguments);
+    return Secrets.shown(arguments, table);
   }
 
   private static Map<String, String> merge(
@@ -295,7 +293,7 @@ public final class Configuration implements Settings {
   }
 
   private String hide(String message) {
-    return new Secrets(table).hide(message, given);
+    return Secrets.hide(message, given, table);
   }
 
   private void check(Installed plugin) {

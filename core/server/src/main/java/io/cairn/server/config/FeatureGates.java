@@ -3,6 +3,7 @@ package io.cairn.server.config;
 
 import io.cairn.distribution.config.ConfigException;
 import io.cairn.environment.OptionValues;
+import io.cairn.environment.TypedText;
 import io.cairn.server.option.Flag;
 import io.cairn.server.option.OptionSection;
 import io.cairn.server.option.Setting;
@@ -11,7 +12,6 @@ import io.cairn.spi.plugin.Settings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * etcd's feature gates. {@code CompactHashCheck}, {@code InitialCorruptCheck}, {@code
@@ -55,10 +55,6 @@ public final class FeatureGates {
 
   private FeatureGates() {}
 
-  static Stream<String> names() {
-    return GATES.stream().map(Feature::name);
-  }
-
   private static Setting<Boolean> gate(String name) {
     return SECTION.derive(values -> isOpen(values, name));
   }
@@ -98,7 +94,7 @@ public final class FeatureGates {
       int equals = gate.indexOf('=');
       String name = (equals < 0 ? gate : gate.substring(0, equals)).strip();
       if (GATES.stream().noneMatch(each -> each.name().equals(name))) {
-        throw ConfigException.invalid("unrecognized feature gate: " + name);
+        throw ConfigException.invalid("unrecognized feature gate: " + TypedText.name(name));
       }
       if (equals < 0) {
         throw ConfigException.invalid(
@@ -107,7 +103,7 @@ public final class FeatureGates {
       Boolean value = OptionValues.truth(gate.substring(equals + 1).strip());
       if (value == null) {
         throw ConfigException.invalid(
-            "invalid feature gate " + gate + ": the value must be true or false");
+            "invalid feature gate " + name + ": the value must be true or false");
       }
       given.put(name, value);
     }

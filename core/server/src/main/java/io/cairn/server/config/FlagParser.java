@@ -8,6 +8,7 @@ import io.cairn.spi.plugin.Option;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,7 +62,7 @@ final class FlagParser {
       }
       Option option = table.find(name);
       if (option == null) {
-        errors.add(unknown(name, argument, table));
+        errors.add(unknown(name, table));
         // If the next argument looks like the unknown flag's value, skip it. Parsing can then
         // continue and report any further unknown flags.
         if (equals < 0 && i + 1 < arguments.size() && !arguments.get(i + 1).startsWith("-")) {
@@ -100,23 +101,24 @@ final class FlagParser {
     if (value.indexOf('\0') >= 0) {
       throw ConfigException.syntax("the value for " + where + " has a zero byte");
     }
+    Optional<String> undecoded = TypedText.findDecodingError("the value for " + where, value);
+    if (undecoded.isPresent()) {
+      throw ConfigException.invalid(undecoded.get());
+    }
+    if (Secrets.namesFile(option.name()) && value.strip().contains("\n")) {
+      throw invalid(where, "a path, not the content of a file");
+    }
     List<String> choices = CHOICES.get(option.name());
     if (choices != null && !choices.contains(value)) {
-      throw ConfigException.syntax(
-          "invalid value \"%s\" for %s: must be one of %s"
-              .formatted(Secrets.shown(option, value), where, String.join(", ", choices)));
+      throw invalid(where, "one of " + String.join(", ", choices));
     }
     return OptionValues.normalize(option, value)
-        .orElseThrow(() -> unparsable(option, value, where));
+        .orElseThrow(() -> invalid(where, OptionValues.describe(option.type())));
   }
 
-  private static ConfigException unparsable(Option option, String value, String where) {
-    return ConfigException.syntax(
-        "invalid %svalue \"%s\" for %s: parse error"
-            .formatted(
-                option.type() == Option.Type.BOOL ? "boolean " : "",
-                Secrets.shown(option, value),
-                where));
+  /** The value is left out, because a slip may have put a secret there. */
+  private static ConfigException invalid(String where, String expected) {
+    return ConfigException.syntax("invalid value for " + where + ": it must be " + expected);
   }
 
   /** An argument after a flag may be the rest of a password that lacks its quotes. */
@@ -127,20 +129,17 @@ final class FlagParser {
           "Cairn does not include the command '%s'; run that of etcd in front of Cairn"
               .formatted(argument));
     }
-    boolean isShown =
-        OptionValues.truth(argument) != null || (index == 0 && TypedText.isPlain(argument));
+    boolean isShown = OptionValues.truth(argument) != null;
     return ConfigException.invalid(
         (isShown ? "\"" + argument + "\"" : "argument " + (index + 1)) + " is not a valid flag");
   }
 
-  private static ConfigException unknown(String name, String argument, OptionTable table) {
+  private static ConfigException unknown(String name, OptionTable table) {
     String near = NearestName.of(name, table.all().stream().map(Option::name).toList());
     String missing = table.missingPlugin(name);
-    // Any other argument may be a password that begins with a dash.
-    boolean isName = near != null || name.contains("-") || argument.matches("--[a-z]+(=.*)?");
     return ConfigException.syntax(
         "flag provided but not defined: -"
-            + (isName ? TypedText.name(name) : TypedText.value(name))
+            + TypedText.name(name)
             + (near == null || !missing.isEmpty() ? missing : " (did you mean --" + near + "?)"));
   }
 

@@ -158,10 +158,4 @@ final class OptionTable {
                 .formatted(owner.name(), owner.moduleName(), owner.artifact()))
         .orElse("");
   }
-
-  /** Whether the server or one of this project's plugins declares the option. */
-  boolean isOwn(Option option) {
-    Installed owner = owners.get(option.name());
-    return owner == null || !owner.isForeign();
-  }
 }

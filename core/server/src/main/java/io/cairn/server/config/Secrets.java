@@ -1,103 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.server.config;
 
-import io.cairn.distribution.config.ConfigException;
 import io.cairn.environment.TypedText;
-import io.cairn.server.discovery.DiscoveryOptions;
 import io.cairn.spi.plugin.Option;
+import java.io.File;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps secrets out of all output, also if they are given to the wrong option. A value that is
- * evidently a misplaced secret is refused before any other code sees it. Errors and notices about
- * the remaining values show only what {@link TypedText} permits.
+ * Keeps secrets out of the log and of errors. Two kinds of value are hidden: that of an option that
+ * is declared as secret, and the name of a file that does not exist, which may be the content that
+ * the file should have.
  */
 final class Secrets {
-  private static final String USER = DiscoveryOptions.USER.name();
-  private static final Pattern FILE_OPTION =
-      Pattern.compile(".*-file|discovery-(key|cert|cacert)|oidc-keys|plugins-dir");
+  private Secrets() {}
 
-  /** The log names these values anyway. */
-  private static final Set<String> PUBLIC = Set.of("name", "data-dir");
-
-  /** The login in a member's URL. etcd accepts it, and the log hides its password. */
-  private static final Pattern LOGIN = Pattern.compile("(?<=https?://)[\\w.-]*:[^/,?#\\s\"]*@");
-
-  private final OptionTable table;
-
-  Secrets(OptionTable table) {
-    this.table = table;
+  /** Returns the value of an option as the log may show it. */
+  static String shown(@Nullable Option option, String value) {
+    boolean isHidden =
+        option == null
+            || option.secret()
+            || (namesFile(option.name()) && !new File(value).exists());
+    return isHidden && !value.isEmpty() ? TypedText.HIDDEN : TypedText.withoutUrlPasswords(value);
   }
 
-  /** Refuses the values that are misplaced secrets, or that could not be decoded. */
-  void screen(Map<String, String> given) {
-    ConfigErrors errors = new ConfigErrors();
-    for (Option option : table.all()) {
-      String value = given.get(option.name());
-      if (value != null) {
-        TypedText.findDecodingError("the value of --" + option.name(), value)
-            .ifPresent(error -> errors.add(ConfigException.invalid(error)));
-      }
-      // Another author's option may take a password without being declared as secret.
-      if (value != null
-          && table.isOwn(option)
-          && !isSecret(option)
-          && !option.name().equals(USER)) {
-        errors.check(() -> screen(option.name(), value));
-      }
-    }
-    errors.throwIfAny();
-  }
-
-  /** Refuses a secret in the value of an option that takes none. */
-  static void screen(String option, String value) {
-    boolean isUrls = option.endsWith("-urls") || option.equals("initial-cluster");
-    if (TypedText.hasSecret(isUrls ? LOGIN.matcher(value).replaceAll("") : value)) {
-      throw ConfigException.invalid(
-          "--"
-              + option
-              + " must not contain credentials, but its value seems to have a password or a"
-              + " private key; check for a missing value or separator");
-    }
-    if (FILE_OPTION.matcher(option).matches() && !namesFile(value)) {
-      throw ConfigException.invalid(
-          "--"
-              + option
-              + " must be a path, but that path does not exist; it is not shown,"
-              + " because it could be the secret itself");
-    }
-  }
-
-  private static boolean namesFile(String value) {
-    return TypedText.isShort(value) || TypedText.isPath(value) || value.matches("https?://.*");
-  }
-
-  /** Returns a message without the values that could be secret. */
-  String hide(String message, Map<String, String> given) {
-    List<String> values = new ArrayList<>();
-    Set<String> ownWords = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-    given.forEach((name, value) -> {
-      Option option = table.find(name);
-      if (!shown(option, value).equals(value)) {
-        values.add(value);
-        if (option != null && !isSecret(option) && !name.equals(USER)) {
-          wordsOf(option).forEach(ownWords::add);
-        }
-      }
-    });
-    return TypedText.hide(message, values, ownWords::contains);
-  }
-
-  /** Returns a valid command line without the values that could be secret. */
-  List<String> withoutSecrets(List<String> arguments) {
+  /** Returns a valid command line as the log may show it. */
+  static List<String> shown(List<String> arguments, OptionTable table) {
     List<String> shown = new ArrayList<>();
     for (Iterator<String> rest = arguments.iterator(); rest.hasNext(); ) {
       String[] flag = rest.next().split("=", 2);
@@ -113,30 +45,21 @@ final class Secrets {
     return shown;
   }
 
-  /** Returns the value of an option, unless it could be secret. */
-  static String shown(@Nullable Option option, String value) {
-    if (option == null || isSecret(option)) {
-      return value.isEmpty() ? "" : TypedText.HIDDEN;
+  /** Hides the declared secrets in a message, which a plugin may have written. */
+  static String hide(String message, Map<String, String> given, OptionTable table) {
+    String hidden = message;
+    for (Option option : table.all()) {
+      String value = given.getOrDefault(option.name(), "");
+      if (option.secret() && !value.isEmpty()) {
+        hidden =
+            hidden.replaceAll(
+                "(?<![\\w-])" + Pattern.quote(value) + "(?![\\w-])", TypedText.HIDDEN);
+      }
     }
-    if (option.name().equals(USER) && value.contains(":")) {
-      return TypedText.value(value.substring(0, value.indexOf(':'))) + ":" + TypedText.HIDDEN;
-    }
-    boolean isKnown =
-        value.equals(option.defaultValue())
-            || option.help().contains(value)
-            || wordsOf(option).anyMatch(value::equalsIgnoreCase)
-            || (PUBLIC.contains(option.name()) && !TypedText.hasSecret(value));
-    return isKnown ? value : TypedText.value(value);
+    return TypedText.withoutUrlPasswords(hidden);
   }
 
-  /** The words of which a value of the option may consist. */
-  private static Stream<String> wordsOf(Option option) {
-    return option.name().equals(FeatureGates.GIVEN.name())
-        ? FeatureGates.names()
-        : Stream.of(option.help().split("[^\\w-]+"));
-  }
-
-  private static boolean isSecret(Option option) {
-    return option.secret() || option.name().matches(".*(password|secret).*(?<!-file)");
+  static boolean namesFile(String option) {
+    return option.endsWith("-file");
   }
 }

@@ -42,8 +42,7 @@ final class UrlList {
       try {
         check(url);
       } catch (IllegalArgumentException e) {
-        throw ConfigException.syntax(
-            "invalid value \"" + text + "\" for flag -" + option + ": " + e.getMessage());
+        throw ConfigException.syntax("invalid value for flag -" + option + ": " + e.getMessage());
       }
       urls.add(url);
     }
@@ -127,33 +126,31 @@ final class UrlList {
       case "http", "https" -> {
         String authority = authority(url);
         if (authority.indexOf('/') >= 0) {
-          throw new IllegalArgumentException("URL must not contain a path: " + url);
+          throw new IllegalArgumentException("URL must not contain a path");
         }
         if (authority.lastIndexOf(':') <= authority.lastIndexOf(']') || port(authority) < 0) {
-          throw new IllegalArgumentException(
-              "URL address does not have the form \"host:port\": " + url);
+          throw new IllegalArgumentException("URL address does not have the form \"host:port\"");
         }
         if (!authority.startsWith("[") && authority.indexOf(':') != authority.lastIndexOf(':')) {
           throw new IllegalArgumentException(
-              "an IPv6 address must be in brackets, as in http://[::1]:2379: " + url);
+              "an IPv6 address must be in brackets, as in http://[::1]:2379");
         }
       }
       case "unix", "unixs" -> {
         String path = socket(url).toString();
         if (path.isEmpty()) {
-          throw new IllegalArgumentException("the URL lacks the path of the Unix socket: " + url);
+          throw new IllegalArgumentException("the URL lacks the path of the Unix socket");
         }
         if (path.getBytes(UTF_8).length > SOCKET_BYTES_MAX) {
           throw new IllegalArgumentException(
-              "the path of a Unix socket must have at most " + SOCKET_BYTES_MAX + " bytes: " + url);
+              "the path of a Unix socket must have at most " + SOCKET_BYTES_MAX + " bytes");
         }
       }
       case "" ->
           throw new IllegalArgumentException(
-              "a URL must begin with http://, https://, unix:// or unixs://: \"" + url + "\"");
+              "a URL must begin with http://, https://, unix:// or unixs://");
       default ->
-          throw new IllegalArgumentException(
-              "URL scheme must be http, https, unix, or unixs: " + url);
+          throw new IllegalArgumentException("URL scheme must be http, https, unix, or unixs");
     }
   }
 

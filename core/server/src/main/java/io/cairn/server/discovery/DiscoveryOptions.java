@@ -43,10 +43,10 @@ public final class DiscoveryOptions {
       SECTION.path("discovery-key", "Key of the client certificate.");
   private static final Flag<Optional<Path>> CA =
       SECTION.protecting(SECTION.path("discovery-cacert", "Trusted CAs."));
-  public static final Flag<String> USER =
-      SECTION.text("discovery-user", "", "User, or user:password.");
+  private static final Flag<String> USER =
+      SECTION.secret("discovery-user", "User, or user:password.");
   private static final Flag<String> PASSWORD =
-      SECTION.text("discovery-password", "", "Password of the user.");
+      SECTION.secret("discovery-password", "Password of the user.");
   private static final Flag<String> FALLBACK =
       SECTION.text("discovery-fallback", "exit", "Action if discovery fails; only 'exit'.");
 

@@ -29,6 +29,11 @@ public final class OptionSection {
     return add(Option.of(name, Option.Type.TEXT, byDefault, help), Settings::text);
   }
 
+  /** Declares an option whose value is never logged. */
+  public Flag<String> secret(String name, String help) {
+    return add(Option.of(name, Option.Type.TEXT, "", help).asSecret(), Settings::text);
+  }
+
   public Flag<String> urls(String name, String byDefault, String help) {
     return add(Option.of(name, Option.Type.URLS, byDefault, help), Settings::text);
   }

@@ -101,7 +101,7 @@ final class ConfigFileTest {
         .isEqualTo(
             Map.of("quota-backend-bytes", "8589934592", "corrupt-check-time", "600000000000ns"));
     assertThatThrownBy(() -> read("max-txn-ops: 1.5\n"))
-        .hasMessageContaining("invalid value \"1.5\" for 'max-txn-ops'");
+        .hasMessageContaining("invalid value for 'max-txn-ops'");
   }
 
   @Test
@@ -138,7 +138,7 @@ final class ConfigFileTest {
         .hasMessageContainingAll("'client-transport-security'", "'cert-flie'", "'cert-file'")
         .hasMessageContainingAll("'peer-transport-securty'", "'peer-transport-security'")
         .hasMessageContainingAll("'client-cert-aut'", "'client-cert-auth'")
-        .hasMessageContaining("invalid value \"1h\" for 'max-txn-ops'");
+        .hasMessageContaining("invalid value for 'max-txn-ops'");
   }
 
   @Test

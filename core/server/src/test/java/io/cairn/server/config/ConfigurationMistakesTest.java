@@ -58,19 +58,14 @@ final class ConfigurationMistakesTest {
               "--key-file",
               "--cert-file"),
           new Mistake("--name", 2, "flag needs an argument: -name"),
-          new Mistake(
-              "--max-txn-ops=x", 2, "invalid value \"x\" for flag -max-txn-ops: parse error"),
-          new Mistake(
-              "--max-txn-ops=-1", 2, "invalid value \"-1\" for flag -max-txn-ops: parse error"),
+          new Mistake("--max-txn-ops=x", 2, "invalid value for flag -max-txn-ops: it must be"),
+          new Mistake("--max-txn-ops=-1", 2, "invalid value for flag -max-txn-ops: it must be"),
           new Mistake(
               "--grpc-keepalive-timeout=5",
               2,
-              "invalid value \"5\" for flag -grpc-keepalive-timeout: parse error"),
-          new Mistake(
-              "--pre-vote=maybe",
-              2,
-              "invalid boolean value \"maybe\" for flag -pre-vote: parse error"),
-          new Mistake("start", 1, "\"start\" is not a valid flag"),
+              "invalid value for flag -grpc-keepalive-timeout: it must be"),
+          new Mistake("--pre-vote=maybe", 2, "invalid value for flag -pre-vote: it must be"),
+          new Mistake("start", 1, "argument 1 is not a valid flag"),
           new Mistake("--pre-vote false", 1, "\"false\" is not a valid flag"),
           new Mistake(
               "--listen-client-urls=http://127.0.0.1:1",
@@ -79,7 +74,7 @@ final class ConfigurationMistakesTest {
           new Mistake(
               "--listen-client-urls=ftp://x:1 --advertise-client-urls=http://x:1",
               2,
-              "invalid value \"ftp://x:1\" for flag -listen-client-urls: URL scheme must be http,"
+              "invalid value for flag -listen-client-urls: URL scheme must be http,"
                   + " https, unix, or unixs: ftp://x:1"),
           new Mistake(
               "--listen-client-urls=http://example.com:1 --advertise-client-urls=http://x:1",
@@ -90,7 +85,7 @@ final class ConfigurationMistakesTest {
           new Mistake(
               "--listen-client-urls=http://127.0.0.1 --advertise-client-urls=http://x:1",
               2,
-              "invalid value \"http://127.0.0.1\" for flag -listen-client-urls: URL address does"
+              "invalid value for flag -listen-client-urls: URL address does"
                   + " not have the form \"host:port\": http://127.0.0.1"),
           new Mistake("--heartbeat-interval=0", 1, "--heartbeat-interval must be >0 (set to 0ms)"),
           new Mistake(

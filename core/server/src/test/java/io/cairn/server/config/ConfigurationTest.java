@@ -155,29 +155,28 @@ final class ConfigurationTest {
 
     assertThat(configuration.notices())
         .extracting(Configuration.Notice::value)
-        .containsExactlyInAnyOrder(
-            "***", "ann:***", "/etc/cairn/password", "***", "ETCD_ADMIN_PASSWORD");
+        .containsExactlyInAnyOrder("***", "***", "***", "***", "ETCD_ADMIN_PASSWORD");
   }
 
   @Test
   void passwordsOnTheCommandLineAreNotLogged() {
     assertThat(
-            new Secrets(Standard.TABLE)
-                .withoutSecrets(
-                    List.of(
-                        "--discovery-password=geheim",
-                        "-discovery-password",
-                        "geheim",
-                        "--discovery-user",
-                        "ann:geheim",
-                        "--pre-vote",
-                        "--name=m1")))
+            Secrets.shown(
+                List.of(
+                    "--discovery-password=geheim",
+                    "-discovery-password",
+                    "geheim",
+                    "--discovery-user",
+                    "ann:geheim",
+                    "--pre-vote",
+                    "--name=m1"),
+                Standard.TABLE))
         .containsExactly(
             "--discovery-password=***",
             "-discovery-password",
             "***",
             "--discovery-user",
-            "ann:***",
+            "***",
             "--pre-vote",
             "--name=m1");
   }

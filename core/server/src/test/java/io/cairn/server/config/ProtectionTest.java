@@ -27,7 +27,6 @@ final class ProtectionTest {
         "achive-key-fle: /k",
         "archive-key: /k",
         "--archive-key-file: /k",
-        "archive-encryption-key-file: /k",
         "archive: {key-file: /k}",
         "peer-transport-security: {archive-key-file: /k}",
         "---\narchive-key-file: /k"
@@ -38,11 +37,8 @@ final class ProtectionTest {
 
   @ParameterizedTest
   @CsvSource({
-    "ETCD_BACKUP_KEY_FILE, archive-key-file",
-    "ETCD_BACKUP_ENCRYPTION_SECRET, archive-key-file",
     "ETCD_ARCHIVE_KEY, archive-key-file",
     "CAIRN_ARCHIVE_KEY_FILE, archive-key-file",
-    "ARCHIVE_KEY_FILE, archive-key-file",
     "ETCD_CLIENT_CERT_AUHT, client-cert-auth",
     "ETCD_TRUSTED_PEER_CA_FILE, peer-trusted-ca-file",
     "ETCD_INITIAL_USER_FILE, initial-users-file",
