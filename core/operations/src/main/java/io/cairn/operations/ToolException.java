@@ -4,6 +4,7 @@ package io.cairn.operations;
 import io.cairn.environment.TypedText;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
+import java.math.BigInteger;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,14 @@ public class ToolException extends Exception {
   public static ToolException invalidValue(String option, String expected) {
     return new ToolException(
         "invalid argument for \"%s\" flag: it must be %s".formatted(option, expected));
+  }
+
+  /** Parses the value of an option as a non-negative integer. */
+  public static long requireCount(String option, String value) throws ToolException {
+    if (!value.matches("\\+?\\d+") || new BigInteger(value).bitLength() >= Long.SIZE) {
+      throw invalidValue(option, "a non-negative integer");
+    }
+    return Long.parseLong(value);
   }
 
   /** Refuses the argument or variable {@code what} if its text could not be decoded. */

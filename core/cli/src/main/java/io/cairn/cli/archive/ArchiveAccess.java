@@ -16,6 +16,7 @@ import io.cairn.operations.ProgressLine;
 import io.cairn.operations.ToolException;
 import io.cairn.operations.restore.OpenArchive;
 import io.cairn.operations.restore.OpenArchive.Selectors;
+import io.cairn.operations.restore.RestoreOptions;
 import io.cairn.restore.RestoreSource;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageView;
@@ -189,7 +190,7 @@ public final class ArchiveAccess {
             .toList();
     try (OpenArchive archive =
         new OpenArchive(
-            SharedOptions.values(arguments),
+            RestoreOptions.of(SharedOptions.values(arguments)),
             source.openArchive(flags, SharedOptions.path(arguments, SharedOptions.PLUGINS_DIR)),
             new ConsoleLog(terminal.err()),
             new ProgressLine(terminal.err()::println, new SystemTime()))) {

@@ -2,7 +2,6 @@
 package io.cairn.cli.archive;
 
 import io.cairn.cli.command.Command;
-import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
 import io.cairn.cli.member.RestoredMemberOptions;
 import io.cairn.operations.BackendSource;
@@ -37,7 +36,6 @@ final class ArchiveRestoreCommand implements Command {
 
   @Override
   public void run(ParseResult arguments, Terminal terminal) throws ToolException {
-    ArchiveRestore restore = new ArchiveRestore(SharedOptions.values(arguments));
     ArchiveAccess.with(
         arguments,
         backends,
@@ -50,7 +48,7 @@ final class ArchiveRestoreCommand implements Command {
                   founding,
                   archive.log(),
                   archive.progress());
-          restore.into(member, archive);
+          ArchiveRestore.into(member, archive);
         });
   }
 }

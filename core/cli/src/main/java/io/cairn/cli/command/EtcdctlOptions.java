@@ -4,7 +4,6 @@ package io.cairn.cli.command;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.ClientBuilder;
-import io.cairn.operations.OptionValues;
 import io.cairn.operations.ToolException;
 import io.cairn.spi.store.Reason;
 import io.cairn.tls.ClientContexts;
@@ -48,11 +47,11 @@ public final class EtcdctlOptions {
   private final Map<String, String> variables = new HashMap<>(System.getenv());
 
   public EtcdctlOptions(ParseResult arguments) throws ToolException {
-    OptionValues given = SharedOptions.values(arguments);
+    Map<String, String> given = SharedOptions.values(arguments);
     for (String flag : FLAGS) {
-      if (given.has("--" + flag)) {
-        variables.put(
-            "ETCDCTL_" + flag.toUpperCase(Locale.ROOT).replace('-', '_'), given.text("--" + flag));
+      String value = given.get("--" + flag);
+      if (value != null) {
+        variables.put("ETCDCTL_" + flag.toUpperCase(Locale.ROOT).replace('-', '_'), value);
       }
     }
   }

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.command;
 
-import io.cairn.operations.OptionValues;
 import io.cairn.operations.ToolException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -34,7 +35,8 @@ public final class SharedOptions {
    * Parses an option as a non-negative integer. Returns {@code absent} if the option was not given.
    */
   public static long number(ParseResult arguments, String name, long absent) throws ToolException {
-    return values(arguments).number(name, absent);
+    String value = values(arguments).get(name);
+    return value == null ? absent : ToolException.requireCount(name, value);
   }
 
   /** Creates a boolean option that never consumes the next argument, which may be a key. */
@@ -91,11 +93,12 @@ public final class SharedOptions {
     return given.isEmpty() ? Optional.empty() : Optional.of(Path.of(given));
   }
 
-  /** Returns the options that a command was given. */
-  public static OptionValues values(ParseResult arguments) {
-    return OptionValues.parse(
-        arguments.matchedOptions().stream()
-            .map(option -> option.longestName() + "=" + Objects.toString(option.getValue(), ""))
-            .toList());
+  /** Returns the values of the options that a command was given, by their names with hyphens. */
+  public static Map<String, String> values(ParseResult arguments) {
+    Map<String, String> values = new HashMap<>();
+    for (OptionSpec option : arguments.matchedOptions()) {
+      values.put(option.longestName(), Objects.toString(option.getValue(), ""));
+    }
+    return values;
   }
 }

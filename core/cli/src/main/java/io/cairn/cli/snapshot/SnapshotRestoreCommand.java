@@ -13,6 +13,7 @@ import io.cairn.operations.BackendSource;
 import io.cairn.operations.ClusterFounding;
 import io.cairn.operations.ProgressLine;
 import io.cairn.operations.ToolException;
+import io.cairn.operations.restore.RestoreOptions;
 import io.cairn.operations.restore.RestoredMember;
 import io.cairn.operations.restore.SnapshotRestore;
 import io.cairn.spi.environment.EventLog;
@@ -65,7 +66,7 @@ public final class SnapshotRestoreCommand implements Command {
           "snapshot restore requires exactly one argument", ToolException.ARGUMENTS);
     }
     SnapshotRestore restore =
-        new SnapshotRestore(files.getFirst(), SharedOptions.values(arguments));
+        new SnapshotRestore(files.getFirst(), RestoreOptions.of(SharedOptions.values(arguments)));
     EventLog log = new ConsoleLog(terminal.err());
     ProgressLine progress = new ProgressLine(terminal.err()::println, new SystemTime());
     RestoredMember member =

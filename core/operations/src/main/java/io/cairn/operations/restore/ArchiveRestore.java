@@ -5,7 +5,6 @@ import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.archive.replay.ArchiveReader;
 import io.cairn.archive.replay.ArchivedState;
-import io.cairn.operations.OptionValues;
 import io.cairn.operations.ToolException;
 import io.cairn.restore.Restoration;
 import java.io.IOException;
@@ -15,14 +14,12 @@ import java.time.Instant;
 public final class ArchiveRestore {
   private static final String BUMP = SnapshotRestore.BUMP;
 
-  private final long givenBump;
-
-  public ArchiveRestore(OptionValues options) throws ToolException {
-    this.givenBump = options.number(BUMP, Restoration.RAISE);
-  }
+  private ArchiveRestore() {}
 
   /** Creates {@code member} from the state that the options of {@code archive} select. */
-  public void into(RestoredMember member, OpenArchive archive) throws IOException, ToolException {
+  public static void into(RestoredMember member, OpenArchive archive)
+      throws IOException, ToolException {
+    long givenBump = archive.options().bump();
     ArchiveReader reader = archive.reader(archive.timeline());
     OpenArchive.Selection selected = archive.select(reader, OpenArchive.Selectors.TO);
     long revision = selected.point().revision();

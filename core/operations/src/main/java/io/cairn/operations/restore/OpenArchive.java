@@ -10,7 +10,6 @@ import io.cairn.archive.format.Timeline;
 import io.cairn.archive.replay.ArchiveReader;
 import io.cairn.archive.replay.Catalog;
 import io.cairn.operations.BackendSource;
-import io.cairn.operations.OptionValues;
 import io.cairn.operations.ProgressLine;
 import io.cairn.operations.ToolException;
 import io.cairn.spi.environment.EventLog;
@@ -38,7 +37,7 @@ public final class OpenArchive implements AutoCloseable {
     T run() throws IOException;
   }
 
-  private final OptionValues options;
+  private final RestoreOptions options;
   private final BackendSource.Archive archive;
   private final EventLog log;
   private final ProgressLine progress;
@@ -52,11 +51,15 @@ public final class OpenArchive implements AutoCloseable {
 
   /** Takes over {@code archive}, whose store it closes. */
   public OpenArchive(
-      OptionValues options, BackendSource.Archive archive, EventLog log, ProgressLine progress) {
+      RestoreOptions options, BackendSource.Archive archive, EventLog log, ProgressLine progress) {
     this.options = options;
     this.archive = archive;
     this.log = log;
     this.progress = progress;
+  }
+
+  RestoreOptions options() {
+    return options;
   }
 
   public EventLog log() {
@@ -74,13 +77,13 @@ public final class OpenArchive implements AutoCloseable {
       throw new ToolException(
           "there is no archive at '" + archive.url() + "'; use the --archive-url of the server");
     }
-    String given = options.text(TIMELINE);
+    String given = options.timeline();
     String wanted = given.equals("newest") ? newestOf(names) : given;
     if (!wanted.isEmpty() && !names.contains(wanted)) {
       throw new ToolException("the archive has no timeline '" + wanted + "'; it has " + names);
     }
     ArchiveKeys keys =
-        options.isOn(ALLOW_UNENCRYPTED) ? archive.keys().withUnencrypted() : archive.keys();
+        options.allowsUnencrypted() ? archive.keys().withUnencrypted() : archive.keys();
     return (wanted.isEmpty() ? names : List.of(wanted))
         .stream().map(name -> new Timeline(archive.store(), name, keys)).toList();
   }
@@ -121,13 +124,8 @@ public final class OpenArchive implements AutoCloseable {
 
   /** Returns the snapshot selected by the command-line options. */
   public Selection select(ArchiveReader reader, Selectors names) throws IOException, ToolException {
-    if (options.has(names.time()) && options.has(names.revision())) {
-      throw new ToolException(
-          names.time() + " and " + names.revision() + " are mutually exclusive",
-          ToolException.ARGUMENTS);
-    }
-    if (options.has(names.time())) {
-      Instant time = TimeArgument.of(options.text(names.time()), names.time());
+    if (options.time().isPresent()) {
+      Instant time = TimeArgument.of(options.time().get(), names.time());
       Point point = reader.atTime(time.toEpochMilli(), System.currentTimeMillis());
       long endMillis = reader.newestMillis();
       if (endMillis < time.toEpochMilli()) {
@@ -139,8 +137,8 @@ public final class OpenArchive implements AutoCloseable {
       return new Selection(point, names.time() + " " + time);
     }
     Point point =
-        options.has(names.revision())
-            ? reader.atRevision(options.number(names.revision(), 0))
+        options.revision().isPresent()
+            ? reader.atRevision(options.revision().get())
             : reader.newest();
     return new Selection(point, names.revision() + " " + point.revision());
   }

@@ -6,7 +6,6 @@ import static io.cairn.spi.environment.EventLog.field;
 import io.cairn.environment.FileFailure;
 import io.cairn.kernel.backup.BackupException;
 import io.cairn.kernel.backup.DatabaseReader;
-import io.cairn.operations.OptionValues;
 import io.cairn.operations.ProgressLine;
 import io.cairn.operations.ToolException;
 import io.cairn.restore.Backup;
@@ -28,11 +27,10 @@ public final class SnapshotRestore {
   private final long bump;
   private final boolean skipsHash;
 
-  /** Validates the options. */
-  public SnapshotRestore(String path, OptionValues options) throws ToolException {
+  public SnapshotRestore(String path, RestoreOptions options) {
     this.path = path;
-    this.bump = bump(options);
-    this.skipsHash = options.isOn(SKIP_HASH_CHECK);
+    this.bump = options.bump();
+    this.skipsHash = options.skipsHash();
   }
 
   /** Verifies the hash of the backup, and then creates {@code member} from it. */
@@ -116,14 +114,5 @@ public final class SnapshotRestore {
           "the backup has active alarms; clear them with 'etcdctl alarm disarm'",
           field("alarms", backup.alarms().stream().map(alarm -> alarm.kind().name()).toList()));
     }
-  }
-
-  private static long bump(OptionValues options) throws ToolException {
-    long bump = options.number(BUMP, Restoration.RAISE);
-    if (options.isOn(MARK_COMPACTED) && bump == 0) {
-      throw new ToolException(
-          "--mark-compacted requires --bump-revision > 0", ToolException.ARGUMENTS);
-    }
-    return bump;
   }
 }
