@@ -57,12 +57,7 @@ public final class S3ArchivePlugin implements ArchivePlugin {
   @Override
   public void check(Settings settings) {
     if (!List.of("auto", "path", "virtual-host").contains(settings.text(ADDRESSING))) {
-      throw new IllegalArgumentException(
-          "--"
-              + ADDRESSING
-              + " must be auto, path or virtual-host, not '"
-              + settings.text(ADDRESSING)
-              + "'");
+      throw new IllegalArgumentException("--" + ADDRESSING + " must be auto, path or virtual-host");
     }
     if (!settings.text(ENDPOINT).isEmpty()) {
       checkEndpoint(settings.text(ENDPOINT), "--" + ENDPOINT);

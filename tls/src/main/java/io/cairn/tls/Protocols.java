@@ -69,7 +69,7 @@ public record Protocols(List<String> versions, List<String> suites) {
     for (String version : List.of(min, max)) {
       if (!version.isEmpty() && !version.equals(TLS_1_2) && !version.equals(TLS_1_3)) {
         throw new IllegalArgumentException(
-            "unexpected TLS version \"" + version + "\" (must be one of: TLS1.2, TLS1.3)");
+            "unexpected TLS version (must be one of: TLS1.2, TLS1.3)");
       }
     }
     if (min.equals(TLS_1_3) && max.equals(TLS_1_2)) {
@@ -93,7 +93,8 @@ public record Protocols(List<String> versions, List<String> suites) {
   private static String suite(String name) {
     String full = name.endsWith("_CHACHA20_POLY1305") ? name + "_SHA256" : name;
     if (!KNOWN.contains(full)) {
-      throw new IllegalArgumentException("unexpected TLS cipher suite \"" + name + "\"");
+      throw new IllegalArgumentException(
+          "unexpected TLS cipher suite in --cipher-suites; use the names of the IANA registry");
     }
     return full;
   }

@@ -13,14 +13,18 @@ import org.junit.jupiter.api.Test;
 final class ProtocolsTest {
   @Test
   void invalidSettingsAreRefusedWithEtcdsText() {
-    refused("unexpected TLS version \"1\" (must be one of: TLS1.2, TLS1.3)", "1", "");
+    refused("unexpected TLS version (must be one of: TLS1.2, TLS1.3)", "1", "");
     refused("min version (TLS1.3) is greater than max version (TLS1.2)", "TLS1.3", "TLS1.2");
     refused(
         "cipher suites cannot be configured when only TLS1.3 is enabled",
         "TLS1.3",
         "",
         "TLS_RSA_WITH_AES_128_CBC_SHA");
-    refused("unexpected TLS cipher suite \"X\"", "TLS1.2", "", "X");
+    refused(
+        "unexpected TLS cipher suite in --cipher-suites; use the names of the IANA registry",
+        "TLS1.2",
+        "",
+        "X");
   }
 
   private static void refused(String message, String min, String max, String... suites) {

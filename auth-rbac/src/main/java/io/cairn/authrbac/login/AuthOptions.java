@@ -9,7 +9,6 @@ import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,7 +109,7 @@ public final class AuthOptions {
       case "" -> new TokenKind.None();
       case "simple" -> new TokenKind.Simple();
       case "jwt" -> jwt(words.subList(1, words.size()));
-      default -> throw refused("the kind must be 'simple' or 'jwt', not \"" + kind + "\"");
+      default -> throw refused("the kind must be 'simple' or 'jwt'");
     };
   }
 
@@ -140,11 +139,7 @@ public final class AuthOptions {
               path(given, "priv-key")),
           values.parseNanos(given.getOrDefault("ttl", JWT_LIFETIME)));
     } catch (IOException e) {
-      throw refused(
-          "cannot read the key: "
-              + (e instanceof NoSuchFileException
-                  ? "there is no file '" + e.getMessage() + "'"
-                  : e));
+      throw refused("cannot read the key: " + e.getMessage());
     } catch (IllegalArgumentException e) {
       throw refused(String.valueOf(e.getMessage()));
     }

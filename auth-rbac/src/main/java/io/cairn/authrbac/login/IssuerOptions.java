@@ -2,6 +2,7 @@
 package io.cairn.authrbac.login;
 
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
@@ -64,14 +65,19 @@ public record IssuerOptions(
    * @throws IllegalArgumentException unless {@code url} uses HTTPS or points to this machine
    */
   static void requireSecure(String what, String url) {
-    URI uri = URI.create(url);
+    URI uri;
+    try {
+      uri = new URI(url);
+    } catch (URISyntaxException e) {
+      throw new IllegalArgumentException(what + " must be a URL: " + e.getReason());
+    }
     String host = uri.getHost();
     boolean isLocal =
         host != null
             && (host.equals("localhost") || host.equals("127.0.0.1") || host.equals("[::1]"));
     boolean isSecure = "https".equalsIgnoreCase(uri.getScheme());
     if (host == null || !(isSecure || (isLocal && "http".equalsIgnoreCase(uri.getScheme())))) {
-      throw new IllegalArgumentException(what + " must begin with https://, not \"" + url + "\"");
+      throw new IllegalArgumentException(what + " must begin with https://");
     }
   }
 }

@@ -61,7 +61,7 @@ public record SigningKey(String method, Optional<Key> signing, Key verifying) {
       Path file =
           privateFile.orElseThrow(
               () -> new IllegalArgumentException(method + " needs priv-key, a file with a secret"));
-      byte[] secret = read(file).bytes(); // As in etcd, a final line break counts.
+      byte[] secret = SecretFile.read(file).bytes(); // As in etcd, a final line break counts.
       if (secret.length == 0) {
         throw new IllegalArgumentException("the secret in " + file + " is empty");
       }
@@ -111,17 +111,9 @@ public record SigningKey(String method, Optional<Key> signing, Key verifying) {
     return key;
   }
 
-  private static SecretFile read(Path file) throws IOException {
-    try {
-      return SecretFile.read(file);
-    } catch (IOException e) {
-      throw new IOException("cannot read '" + file + "': " + e.getMessage(), e);
-    }
-  }
-
   /** Selects the wanted object among the entries of a PEM file. */
   private static <T> T pem(Path file, Function<Object, @Nullable T> wanted) throws IOException {
-    String text = read(file).text();
+    String text = SecretFile.read(file).text();
     try (PEMParser parser = new PEMParser(new StringReader(text))) {
       for (Object entry = parser.readObject(); entry != null; entry = parser.readObject()) {
         T found = wanted.apply(entry);

@@ -29,9 +29,7 @@ public record Database(
     if (!schema.matches("[a-z_][a-z0-9_]{0,62}") || schema.startsWith("pg_")) {
       throw new IllegalArgumentException(
           "a schema name must consist of at most 63 lower-case letters, digits and underscores, and"
-              + " must not begin with a digit or 'pg_'; found '"
-              + schema
-              + "'");
+              + " must not begin with a digit or 'pg_'");
     }
   }
 

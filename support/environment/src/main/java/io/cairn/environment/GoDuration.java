@@ -32,18 +32,18 @@ public final class GoDuration {
     for (int at = 0; at < parts.length(); at = part.end()) {
       // A capital M could mean minutes or months.
       if (!part.region(at, parts.length()).lookingAt() || part.group(2).equals("M")) {
-        throw invalid(text);
+        throw invalid();
       }
-      Duration unit = unit(part.group(2), text).getDuration();
+      Duration unit = unit(part.group(2)).getDuration();
       nanos = nanos.add(Units.multiply(part.group(1), BigInteger.valueOf(unit.toNanos()))[0]);
     }
     if (parts.isEmpty() || nanos.bitLength() >= Long.SIZE) {
-      throw invalid(text);
+      throw invalid();
     }
     return text.strip().startsWith("-") ? -nanos.longValue() : nanos.longValue();
   }
 
-  private static ChronoUnit unit(String name, String text) {
+  private static ChronoUnit unit(String name) {
     return switch (name.toLowerCase(Locale.ROOT)) {
       case "ns" -> ChronoUnit.NANOS;
       case "us", "µs" -> ChronoUnit.MICROS;
@@ -53,11 +53,11 @@ public final class GoDuration {
       case "h", "hr", "hrs", "hour", "hours" -> ChronoUnit.HOURS;
       case "d", "day", "days" -> ChronoUnit.DAYS;
       case "w", "week", "weeks" -> ChronoUnit.WEEKS;
-      default -> throw invalid(text);
+      default -> throw invalid();
     };
   }
 
-  private static IllegalArgumentException invalid(String text) {
-    return new IllegalArgumentException("time: invalid duration \"" + text + "\"");
+  private static IllegalArgumentException invalid() {
+    return new IllegalArgumentException("it must be a duration with a unit, such as 5s");
   }
 }

@@ -114,14 +114,12 @@ public final class ClusterOptions {
     return switch (state) {
       case "new" -> false;
       case "existing" -> true;
-      default ->
-          throw values.isFromFile()
-              ? ConfigException.invalid(
-                  "initial-cluster-state must be \"new\" or \"existing\", not \"" + state + "\"")
-              : ConfigException.syntax(
-                  "invalid value \""
-                      + state
-                      + "\" for flag -initial-cluster-state: must be \"new\" or \"existing\"");
+      default -> {
+        ConfigException error =
+            ConfigException.syntax(
+                "invalid value for flag -initial-cluster-state: must be \"new\" or \"existing\"");
+        throw values.isFromFile() ? error.asInvalid() : error;
+      }
     };
   }
 

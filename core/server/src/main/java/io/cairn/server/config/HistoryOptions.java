@@ -71,9 +71,8 @@ public final class HistoryOptions {
         }
         yield revisions == 0 ? new Retention.Everything() : new Retention.Revisions(revisions);
       }
-      case "" ->
+      default ->
           throw ConfigException.invalid("--auto-compaction-mode must be 'periodic' or 'revision'");
-      default -> throw ConfigException.invalid("unknown auto-compaction-mode \"" + mode + "\"");
     };
   }
 

@@ -6,7 +6,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,24 +35,33 @@ final class NearestName {
 
   private static int typos(List<String> one, List<String> other) {
     boolean hasSameWords = one.stream().sorted().toList().equals(other.stream().sorted().toList());
-    return hasSameWords ? 0 : distance(String.join("", one), String.join("", other));
+    String typed = String.join("", one);
+    String known = String.join("", other);
+    if (Math.abs(typed.length() - known.length()) > TYPOS_MAX) {
+      return Integer.MAX_VALUE;
+    }
+    return hasSameWords ? 0 : distance(typed, known);
   }
 
-  /**
-   * Returns the Levenshtein distance: the number of letters that must be inserted, removed or
-   * replaced.
-   */
+  /** Counts the letters that must be inserted, removed, replaced or swapped with a neighbour. */
   private static int distance(String one, String other) {
-    int[] row = IntStream.rangeClosed(0, other.length()).toArray();
-    for (int i = 1; i <= one.length(); i++) {
-      int diagonal = row[0];
-      row[0] = i;
-      for (int j = 1; j <= other.length(); j++) {
-        int replaced = diagonal + (one.charAt(i - 1) == other.charAt(j - 1) ? 0 : 1);
-        diagonal = row[j];
-        row[j] = Math.min(replaced, 1 + Math.min(row[j], row[j - 1]));
+    int[][] edits = new int[one.length() + 1][other.length() + 1];
+    for (int i = 0; i <= one.length(); i++) {
+      for (int j = 0; j <= other.length(); j++) {
+        if (i == 0 || j == 0) {
+          edits[i][j] = i + j;
+          continue;
+        }
+        int replaced = edits[i - 1][j - 1] + (one.charAt(i - 1) == other.charAt(j - 1) ? 0 : 1);
+        edits[i][j] = Math.min(replaced, 1 + Math.min(edits[i - 1][j], edits[i][j - 1]));
+        if (i > 1
+            && j > 1
+            && one.charAt(i - 1) == other.charAt(j - 2)
+            && one.charAt(i - 2) == other.charAt(j - 1)) {
+          edits[i][j] = Math.min(edits[i][j], edits[i - 2][j - 2] + 1);
+        }
       }
     }
-    return row[other.length()];
+    return edits[one.length()][other.length()];
   }
 }

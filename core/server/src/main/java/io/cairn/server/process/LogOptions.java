@@ -69,7 +69,7 @@ public record LogOptions(
 
   private static LogOptions resolve(Settings values) {
     if (!LOGGER.of(values).equals("zap")) {
-      throw new IllegalArgumentException("unknown logger option \"" + LOGGER.of(values) + "\"");
+      throw new IllegalArgumentException("--logger must be zap");
     }
     Level level =
         switch (LEVEL.of(values).toLowerCase(Locale.ROOT)) {
@@ -80,14 +80,11 @@ public record LogOptions(
           case "dpanic", "panic", "fatal" -> Level.FATAL;
           default ->
               throw new IllegalArgumentException(
-                  "unrecognized level: \""
-                      + LEVEL.of(values)
-                      + "\", supported values debug,info,warn,error,panic,fatal");
+                  "--log-level must be debug, info, warn, error, panic or fatal");
         };
     String format = FORMAT.of(values);
     if (!format.isEmpty() && !format.equals("json") && !format.equals("console")) {
-      throw new IllegalArgumentException(
-          "unknown log format: " + format + ", supported values json, console");
+      throw new IllegalArgumentException("--log-format must be json or console");
     }
     List<String> outputs = parseOutputs(values);
     return new LogOptions(
@@ -121,10 +118,10 @@ public record LogOptions(
       content =
           new Load(LoadSettings.builder().setSchema(new JsonSchema()).build()).loadFromString(json);
     } catch (YamlEngineException e) {
-      throw invalidRotation(json);
+      throw invalidRotation();
     }
     if (!(content instanceof Map<?, ?> fields)) {
-      throw invalidRotation(json);
+      throw invalidRotation();
     }
     int megabytes = count(json, fields, "maxsize");
     return Optional.of(
@@ -140,7 +137,7 @@ public record LogOptions(
     return switch (find(fields, name)) {
       case null -> 0;
       case Integer count when count >= 0 -> count;
-      default -> throw invalidRotation(json);
+      default -> throw invalidRotation();
     };
   }
 
@@ -148,7 +145,7 @@ public record LogOptions(
     return switch (find(fields, name)) {
       case null -> false;
       case Boolean value -> value;
-      default -> throw invalidRotation(json);
+      default -> throw invalidRotation();
     };
   }
 
@@ -161,13 +158,11 @@ public record LogOptions(
     return null;
   }
 
-  private static IllegalArgumentException invalidRotation(String json) {
+  private static IllegalArgumentException invalidRotation() {
     return new IllegalArgumentException(
-        "invalid log rotation config: --log-rotation-config-json=%s must be like %s"
-            .formatted(
-                json,
-                "{\"maxsize\": 100, \"maxage\": 7, \"maxbackups\": 3, \"localtime\": false,"
-                    + " \"compress\": true}, in megabytes and days"));
+        "invalid log rotation config: --log-rotation-config-json must be like "
+            + "{\"maxsize\": 100, \"maxage\": 7, \"maxbackups\": 3, \"localtime\": false,"
+            + " \"compress\": true}, in megabytes and days");
   }
 
   /** Whether an output is a file, rather than a standard stream or systemd's journal. */

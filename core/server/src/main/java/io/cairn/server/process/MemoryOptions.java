@@ -76,7 +76,7 @@ public final class MemoryOptions {
         .filter(bytes -> bytes == 0 || bytes >= 1 << 20)
         .orElseThrow(() ->
             new IllegalArgumentException(
-                "--%s must be a size with a unit such as M or G, as in 512M or 2Gi, not \"%s\""
-                    .formatted(name, text)));
+                "--%s must be a size with a unit such as M or G, as in 512M or 2Gi"
+                    .formatted(name)));
   }
 }

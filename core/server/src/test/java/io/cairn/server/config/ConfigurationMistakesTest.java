@@ -30,7 +30,7 @@ final class ConfigurationMistakesTest {
               "--data-dir",
               "-experimental-two",
               "-max-txn-ops"),
-          new Mistake("--v2-deprecation=never", 2, "-v2-deprecation", "never", "write-only"),
+          new Mistake("--v2-deprecation=never", 2, "-v2-deprecation", "write-only"),
           new Mistake("--name=", 1, "--name", "empty"),
           new Mistake(
               "--advertise-client-urls=http://:2379", 1, "--advertise-client-urls", "empty host"),
@@ -75,7 +75,7 @@ final class ConfigurationMistakesTest {
               "--listen-client-urls=ftp://x:1 --advertise-client-urls=http://x:1",
               2,
               "invalid value for flag -listen-client-urls: URL scheme must be http,"
-                  + " https, unix, or unixs: ftp://x:1"),
+                  + " https, unix, or unixs"),
           new Mistake(
               "--listen-client-urls=http://example.com:1 --advertise-client-urls=http://x:1",
               1,
@@ -86,7 +86,7 @@ final class ConfigurationMistakesTest {
               "--listen-client-urls=http://127.0.0.1 --advertise-client-urls=http://x:1",
               2,
               "invalid value for flag -listen-client-urls: URL address does"
-                  + " not have the form \"host:port\": http://127.0.0.1"),
+                  + " not have the form \"host:port\""),
           new Mistake("--heartbeat-interval=0", 1, "--heartbeat-interval must be >0 (set to 0ms)"),
           new Mistake(
               "--election-timeout=400", 1, "--election-timeout", "5 times", "--heartbeat-interval"),
@@ -120,7 +120,7 @@ final class ConfigurationMistakesTest {
               1,
               "cns=[a]",
               "hostnames=[b]"),
-          new Mistake("--cipher-suites=X", 1, "unexpected TLS cipher suite \"X\""),
+          new Mistake("--cipher-suites=X", 1, "unexpected TLS cipher suite"),
           new Mistake("--listen-peer-urls=unix://", 2, "-listen-peer-urls", "path"),
           new Mistake(
               "--initial-cluster=a=http://a:1 --discovery-srv=x",
@@ -147,13 +147,10 @@ final class ConfigurationMistakesTest {
               "--listen-peer-urls",
               "expected IP",
               "0.0.0.0"),
-          new Mistake("--auto-compaction-mode=never", 1, "unknown auto-compaction-mode \"never\""),
+          new Mistake("--auto-compaction-mode=never", 1, "--auto-compaction-mode", "periodic"),
           new Mistake("--feature-gates=NoSuch=true", 1, "unrecognized feature gate: NoSuch"),
           new Mistake("--memory-budget=12", 1, "--memory-budget", "M or G"),
-          new Mistake(
-              "--log-level=loud",
-              1,
-              "unrecognized level: \"loud\", supported values debug,info,warn,error,panic,fatal"),
+          new Mistake("--log-level=loud", 1, "--log-level", "debug"),
           new Mistake(
               "--discovery-endpoints=a:1",
               1,

@@ -34,7 +34,7 @@ final class SecretsTest {
   void noErrorRepeatsARejectedValue(String secret) {
     for (Option option : Standard.TABLE.all()) {
       // A path is no rejected value, and an error must say where it has looked.
-      if (!List.of("config-file", "plugins-dir").contains(option.name())) {
+      if (!List.of("config-file", "plugins-dir", "initial-users-file").contains(option.name())) {
         start(Map.of(), "--" + option.name() + "=" + secret);
       }
       start(Map.of(), "--" + option.name() + " " + secret, "--" + option.name() + ":" + secret);
