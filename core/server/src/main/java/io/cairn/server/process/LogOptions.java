@@ -123,17 +123,17 @@ public record LogOptions(
     if (!(content instanceof Map<?, ?> fields)) {
       throw invalidRotation();
     }
-    int megabytes = count(json, fields, "maxsize");
+    int megabytes = count(fields, "maxsize");
     return Optional.of(
         new RotatingFile.Policy(
             (long) (megabytes == 0 ? DEFAULT_MEGABYTES : megabytes) << MEGABYTE_BITS,
-            count(json, fields, "maxage"),
-            count(json, fields, "maxbackups"),
-            isTrue(json, fields, "localtime"),
-            isTrue(json, fields, "compress")));
+            count(fields, "maxage"),
+            count(fields, "maxbackups"),
+            isTrue(fields, "localtime"),
+            isTrue(fields, "compress")));
   }
 
-  private static int count(String json, Map<?, ?> fields, String name) {
+  private static int count(Map<?, ?> fields, String name) {
     return switch (find(fields, name)) {
       case null -> 0;
       case Integer count when count >= 0 -> count;
@@ -141,7 +141,7 @@ public record LogOptions(
     };
   }
 
-  private static boolean isTrue(String json, Map<?, ?> fields, String name) {
+  private static boolean isTrue(Map<?, ?> fields, String name) {
     return switch (find(fields, name)) {
       case null -> false;
       case Boolean value -> value;

@@ -15,6 +15,8 @@ import io.cairn.spi.auth.UserRecord;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.store.AuthRequest;
+import io.cairn.spi.store.AuthResult;
+import io.cairn.spi.store.AuthService;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
@@ -52,7 +54,26 @@ final class AuditFloodTest {
                   new Identity(String.valueOf(caller.token()), view.revision())),
           new SystemTime(),
           GatewayServices::textOf);
-  private final AuditedUsers users = new AuditedUsers((_, _) -> succeeded(), recorder);
+  private final AuditedUsers users =
+      new AuditedUsers(
+          new AuthService() {
+            @Override
+            public CompletionStage<AuthResult> execute(Caller caller, AuthRequest request) {
+              return succeeded();
+            }
+
+            @Override
+            public CompletionStage<?> authorizeLargeRequest(Caller caller) {
+              return succeeded();
+            }
+
+            @Override
+            public CompletionStage<AuthResult> authorizeSetting(
+                Caller caller, String setting, String value) {
+              return succeeded();
+            }
+          },
+          recorder);
 
   @Test
   void floodsDisplaceNoRecordOfHigherPriority() throws IOException {

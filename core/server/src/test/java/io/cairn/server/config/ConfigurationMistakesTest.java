@@ -49,7 +49,7 @@ final class ConfigurationMistakesTest {
               "--auto-compaction-mode=revision --auto-compaction-retention=1k",
               1,
               "--auto-compaction-retention",
-              "1k"),
+              "unit"),
           new Mistake(
               "--trusted-ca-file=ca --election-timeout=60000 --cert-file=crt"
                   + " --listen-metrics-urls=https://127.0.0.1:1",
