@@ -76,6 +76,7 @@ final class DropInsTest {
 
     assertThat(read("--clay-glaze", "blue").text("clay-glaze")).isEqualTo("blue");
     assertThat(fromVariables.text("clay-glaze")).isEqualTo("green");
+    assertThat(fromVariables.notices().toString()).contains("CLAY_GLAZE").doesNotContain("green");
     assertThat(configure(List.of("--config-file", file.toString()), Map.of()).text("clay-glaze"))
         .isEqualTo("red");
     assertThat(

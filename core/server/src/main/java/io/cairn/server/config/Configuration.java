@@ -210,7 +210,7 @@ public final class Configuration implements Settings {
               false,
               "recognized and used environment variable",
               option.variable(),
-              Secrets.shown(option, value)));
+              Secrets.shown(option, value, table)));
     }
     errors.throwIfAny();
     return values;
@@ -369,7 +369,8 @@ public final class Configuration implements Settings {
 
   private String shown(List<Option> options) {
     return options.stream()
-        .map(option -> "--" + option.name() + "=" + Secrets.shown(option, text(option.name())))
+        .map(option ->
+            "--" + option.name() + "=" + Secrets.shown(option, text(option.name()), table))
         .collect(Collectors.joining(", "));
   }
 }

@@ -158,4 +158,10 @@ final class OptionTable {
                 .formatted(owner.name(), owner.moduleName(), owner.artifact()))
         .orElse("");
   }
+
+  /** Whether a plugin of another author declares the option. */
+  boolean isForeign(Option option) {
+    Installed owner = owners.get(option.name());
+    return owner != null && owner.isForeign();
+  }
 }

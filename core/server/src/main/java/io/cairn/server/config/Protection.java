@@ -6,18 +6,18 @@ import io.cairn.environment.TypedText;
 import io.cairn.spi.plugin.Option;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
- * Refuses an unknown variable or key that is a misspelling of a protecting option. Other unknown
- * names cause only a warning, because environments and files are shared with other programs and
- * releases.
+ * Refuses an unknown variable or key that is a misspelling or synonym of a protecting option. Other
+ * unknown names cause only a warning, because environments and files are shared with other programs
+ * and releases.
  */
 final class Protection {
   static final String ARCHIVE_KEY = ArchiveSettings.KEY_FILE.name();
 
-  /** No option takes the archive's key itself. */
-  private static final String KEY_ITSELF = "archive-key";
+  /** Other names for the archive's key. The keys that give access to S3 are not meant. */
+  private static final Pattern MEANS_ARCHIVE_KEY =
+      Pattern.compile("(?is)(?!.*s3).*(archiv.*(key|crypt)|backup.*crypt|backup.key).*");
 
   /**
    * The protecting options of plugins, other than those of TLS. Without them, data goes unrecorded,
@@ -46,16 +46,16 @@ final class Protection {
   /** Checks a variable that has a value and sets no option. */
   void checkVariable(String variable) {
     String name = variable.replaceFirst("(?i)^\\s*(etcd|cairn)[-_]", "");
-    if (!name.equals(variable) && !FOREIGN.matcher(variable).matches()) {
+    boolean isOurs = !name.equals(variable) || variable.equals("ARCHIVE_KEY_FILE");
+    if (isOurs && !FOREIGN.matcher(variable).matches()) {
       check(name, "the variable " + TypedText.name(variable));
     }
   }
 
   /** Checks an ignored name, to which the message refers as {@code what}. */
   void check(String name, String what) {
-    Stream<String> options = table.all().stream().map(Option::name);
-    String meant = NearestName.of(name, Stream.concat(options, Stream.of(KEY_ITSELF)).toList());
-    if (KEY_ITSELF.equals(meant)) {
+    String meant = NearestName.of(name, table.all().stream().map(Option::name).toList());
+    if (MEANS_ARCHIVE_KEY.matcher(name).matches()) {
       require(ARCHIVE_KEY, what);
     } else if (meant != null && isProtecting(meant)) {
       require(meant, what);

@@ -14,16 +14,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps secrets out of the log and of errors. Two kinds of value are hidden: that of an option that
  * is declared as secret, and the name of a file that does not exist, which may be the content that
- * the file should have.
+ * the file should have. The log also hides the texts of other authors' plugins, which may lack that
+ * declaration.
  */
 final class Secrets {
   private Secrets() {}
 
   /** Returns the value of an option as the log may show it. */
-  static String shown(@Nullable Option option, String value) {
+  static String shown(@Nullable Option option, String value, OptionTable table) {
     boolean isHidden =
         option == null
             || option.secret()
+            || (option.type() == Option.Type.TEXT && table.isForeign(option))
             || (namesFile(option.name()) && !new File(value).exists());
     return isHidden && !value.isEmpty() ? TypedText.HIDDEN : TypedText.withoutUrlPasswords(value);
   }
@@ -34,12 +36,12 @@ final class Secrets {
     for (Iterator<String> rest = arguments.iterator(); rest.hasNext(); ) {
       String[] flag = rest.next().split("=", 2);
       Option option = table.find(flag[0].replaceFirst("^--?", ""));
-      shown.add(flag.length == 2 ? flag[0] + "=" + shown(option, flag[1]) : flag[0]);
+      shown.add(flag.length == 2 ? flag[0] + "=" + shown(option, flag[1], table) : flag[0]);
       if (flag.length == 1
           && option != null
           && option.type() != Option.Type.BOOL
           && rest.hasNext()) {
-        shown.add(shown(option, rest.next()));
+        shown.add(shown(option, rest.next(), table));
       }
     }
     return shown;

@@ -27,6 +27,7 @@ final class ProtectionTest {
         "achive-key-fle: /k",
         "archive-key: /k",
         "--archive-key-file: /k",
+        "archive-encryption-key-file: /k",
         "archive: {key-file: /k}",
         "peer-transport-security: {archive-key-file: /k}",
         "---\narchive-key-file: /k"
@@ -37,6 +38,9 @@ final class ProtectionTest {
 
   @ParameterizedTest
   @CsvSource({
+    "ETCD_BACKUP_KEY_FILE, archive-key-file",
+    "ETCD_BACKUP_ENCRYPTION_SECRET, archive-key-file",
+    "ARCHIVE_KEY_FILE, archive-key-file",
     "ETCD_ARCHIVE_KEY, archive-key-file",
     "CAIRN_ARCHIVE_KEY_FILE, archive-key-file",
     "ETCD_CLIENT_CERT_AUHT, client-cert-auth",
