@@ -2,8 +2,8 @@
 package io.cairn.archives3;
 
 import io.cairn.certificates.PemFile;
+import io.cairn.spi.internal.SecretFile;
 import io.cairn.spi.plugin.Settings;
-import io.cairn.spi.secret.SecretFile;
 import io.cairn.spi.tls.TlsProvider;
 import java.io.IOException;
 import java.net.URI;

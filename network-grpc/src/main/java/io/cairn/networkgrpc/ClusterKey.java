@@ -6,10 +6,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.cairn.http2.HeaderField;
 import io.cairn.spi.environment.EventLog;
-import io.cairn.spi.environment.LazyLane;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.internal.LazyLane;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -13,7 +13,7 @@ import io.cairn.conformancetests.disk.UntraceableException;
 import io.cairn.conformancetests.report.Remark;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.archive.ObjectStore;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;

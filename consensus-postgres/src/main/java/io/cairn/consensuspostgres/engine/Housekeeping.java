@@ -9,7 +9,7 @@ import io.cairn.consensuspostgres.journal.JournalException;
 import io.cairn.consensuspostgres.journal.StoredSnapshot;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

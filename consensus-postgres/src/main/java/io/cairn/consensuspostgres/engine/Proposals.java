@@ -7,7 +7,7 @@ import io.cairn.spi.consensus.DropReason;
 import io.cairn.spi.consensus.Proposal;
 import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

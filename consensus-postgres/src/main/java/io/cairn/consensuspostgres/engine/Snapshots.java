@@ -10,7 +10,7 @@ import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import java.util.ArrayList;
 import java.util.List;

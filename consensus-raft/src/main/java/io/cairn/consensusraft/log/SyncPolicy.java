@@ -3,7 +3,7 @@ package io.cairn.consensusraft.log;
 
 import io.cairn.consensusraft.wal.Wal;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import java.util.Arrays;
 
 /**

@@ -11,7 +11,7 @@ import io.cairn.consensusraft.wire.ChangeFormat;
 import io.cairn.consensusraft.wire.PeerMessage;
 import io.cairn.spi.consensus.Proposal;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import io.cairn.spi.network.PeerNetwork;
 import java.util.ArrayList;
 import java.util.Deque;

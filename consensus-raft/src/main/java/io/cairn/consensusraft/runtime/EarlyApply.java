@@ -5,7 +5,7 @@ import io.cairn.consensusraft.core.Input;
 import io.cairn.consensusraft.core.RaftCore;
 import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import java.util.List;
 
 /**

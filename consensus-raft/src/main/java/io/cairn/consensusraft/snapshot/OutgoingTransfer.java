@@ -3,7 +3,7 @@ package io.cairn.consensusraft.snapshot;
 
 import io.cairn.spi.consensus.SnapshotSource;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -11,7 +11,7 @@ import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import java.io.IOException;
 import java.util.ArrayDeque;

@@ -4,7 +4,7 @@ package io.cairn.consensusraft.wal;
 import io.cairn.consensusraft.core.Entry;
 import io.cairn.consensusraft.core.EntryKind;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;

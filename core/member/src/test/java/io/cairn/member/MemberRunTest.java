@@ -19,7 +19,7 @@ import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.consensus.QuorumConsensus;
 import io.cairn.spi.environment.EventLog;
-import io.cairn.spi.environment.Probe;
+import io.cairn.spi.internal.Probe;
 import io.cairn.spi.network.MemberNetwork;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.StorageEngine;

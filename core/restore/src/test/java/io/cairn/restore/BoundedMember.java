@@ -12,7 +12,7 @@ import io.cairn.kernel.virtual.MemoryEngines;
 import io.cairn.kernel.virtual.TestOptions;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.Identity;
-import io.cairn.spi.environment.Probe;
+import io.cairn.spi.internal.Probe;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;

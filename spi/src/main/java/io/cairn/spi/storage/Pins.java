@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p><b>Threads.</b> Any. <b>Blocking.</b> Never, except in the release action.
  */
 @ThreadSafe
-public final class Pins {
+final class Pins {
   /**
    * The reference count. Zero means that the object has been released permanently. Any thread may
    * update the count atomically.
@@ -34,7 +34,7 @@ public final class Pins {
    * Creates the count with one pin, which the owner holds. {@code release} runs once, when the last
    * pin is released.
    */
-  public Pins(Runnable release) {
+  Pins(Runnable release) {
     this.release = release;
   }
 
@@ -44,7 +44,7 @@ public final class Pins {
    * @return false if the owner has called {@link #close} or the object has been released; the
    *     caller holds no pin then
    */
-  public boolean pin() {
+  boolean pin() {
     int present = count.get();
     while (present > 0 && !closed.get()) {
       if (count.compareAndSet(present, present + 1)) {
@@ -59,19 +59,19 @@ public final class Pins {
    * Releases the owner's pin. New pins are refused from now on, and the last {@link #unpin}
    * releases the object. Closing again does nothing.
    */
-  public void close() {
+  void close() {
     if (closed.compareAndSet(false, true)) {
       unpin();
     }
   }
 
   /** Whether {@link #close} was called. */
-  public boolean isClosed() {
+  boolean isClosed() {
     return closed.get();
   }
 
   /** Releases a pin that the caller holds. */
-  public void unpin() {
+  void unpin() {
     if (count.decrementAndGet() == 0) {
       release.run();
     }

@@ -2,8 +2,8 @@
 package io.cairn.environment;
 
 import io.cairn.spi.archive.ObjectStore;
-import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;

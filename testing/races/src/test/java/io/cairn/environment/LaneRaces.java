@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cairn.races.RaceTest;
 import io.cairn.races.Threads;
 import io.cairn.spi.environment.Lane;
-import io.cairn.spi.environment.LazyLane;
+import io.cairn.spi.internal.LazyLane;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

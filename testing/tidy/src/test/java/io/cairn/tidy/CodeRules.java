@@ -13,6 +13,7 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.CompositeArchRule;
+import io.cairn.spi.internal.SecretFile;
 import jakarta.inject.Inject;
 import java.util.Map;
 import java.util.Set;
@@ -46,7 +47,6 @@ final class CodeRules {
     "..io.cairn.simulator.command..",
     "..io.cairn.simulator.engines..",
     "..io.cairn.simulator.suite..",
-    "..io.cairn.spi.secret..",
     "..io.cairn.spi.storage.files..",
     "..io.cairn.spi.transport.sockets..",
     "..io.cairn.tls..",
@@ -105,6 +105,8 @@ final class CodeRules {
       noClasses()
           .that()
           .resideOutsideOfPackages(ADAPTERS)
+          .and()
+          .doNotBelongToAnyOf(SecretFile.class)
           .should()
           .accessTargetWhere(OutsideWorld.IS_REACHED)
           .because("a whole cluster must run in one thread under a simulated environment");

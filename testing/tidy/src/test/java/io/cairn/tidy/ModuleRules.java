@@ -64,7 +64,7 @@ final class ModuleRules {
   private static final List<Set<String>> FLOORS =
       List.of(
           Set.of("spi"),
-          Set.of("apiprotos", "certificates", "coordination", "environment", "grpctls"),
+          Set.of("apiprotos", "certificates", "environment", "grpctls"),
           Set.of("client", "http2", "kernel"),
           Set.of("restore"),
           Set.of("archive"),

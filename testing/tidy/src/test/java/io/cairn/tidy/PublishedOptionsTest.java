@@ -105,6 +105,6 @@ final class PublishedOptionsTest {
     String page = SourceTree.read(root.resolve("docs/operate/upgrade.md"));
     assertThat(page).contains(heading);
     int start = page.indexOf(heading);
-    return page.substring(start, page.indexOf("\n##", start + 1));
+    return page.substring(start).split("\n##", 3)[1];
   }
 }

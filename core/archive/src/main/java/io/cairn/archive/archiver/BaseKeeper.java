@@ -12,7 +12,7 @@ import io.cairn.kernel.ArchiveSources;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import io.cairn.spi.storage.StorageException;
 import java.io.IOException;
 import java.util.List;

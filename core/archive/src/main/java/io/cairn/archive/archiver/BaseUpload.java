@@ -10,7 +10,7 @@ import io.cairn.kernel.snapshot.SnapshotReader;
 import io.cairn.kernel.state.StoredNumbers;
 import io.cairn.spi.consensus.SnapshotSource;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import java.io.IOException;
 import java.util.Objects;

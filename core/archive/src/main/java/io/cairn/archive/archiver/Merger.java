@@ -11,7 +11,7 @@ import io.cairn.archive.format.Timeline;
 import io.cairn.kernel.ArchiveSources;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import io.cairn.archive.format.Segment;
 import io.cairn.archive.format.Timeline;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

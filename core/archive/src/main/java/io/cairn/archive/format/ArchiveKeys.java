@@ -2,7 +2,7 @@
 package io.cairn.archive.format;
 
 import io.cairn.spi.environment.ThreadSafe;
-import io.cairn.spi.secret.SecretFile;
+import io.cairn.spi.internal.SecretFile;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

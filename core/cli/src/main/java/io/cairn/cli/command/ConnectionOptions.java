@@ -5,7 +5,7 @@ import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.ClientBuilder;
 import io.cairn.operations.ToolException;
-import io.cairn.spi.secret.SecretFile;
+import io.cairn.spi.internal.SecretFile;
 import io.cairn.spi.store.Reason;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@
 package io.cairn.cli.command;
 
 import io.cairn.spi.environment.EventLog;
-import io.cairn.spi.text.JsonString;
+import io.cairn.spi.internal.JsonString;
 import java.io.PrintStream;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -5,6 +5,7 @@ import static io.cairn.spi.store.Caller.LOCAL;
 
 import io.cairn.operations.ProgressLine;
 import io.cairn.operations.ToolException;
+import io.cairn.spi.internal.JsonString;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValue;
@@ -12,7 +13,6 @@ import io.cairn.spi.store.KeyValueFormat;
 import io.cairn.spi.store.KvService;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.RangeResult;
-import io.cairn.spi.text.JsonString;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.util.ArrayList;

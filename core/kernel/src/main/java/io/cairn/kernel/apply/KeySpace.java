@@ -14,7 +14,7 @@ import io.cairn.kernel.state.EngineFlusher;
 import io.cairn.kernel.state.RecordReader;
 import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;

@@ -35,7 +35,7 @@ import io.cairn.spi.consensus.SnapshotSource;
 import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Probe;
+import io.cairn.spi.internal.Probe;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageView;

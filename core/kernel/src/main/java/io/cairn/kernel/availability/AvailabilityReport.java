@@ -9,9 +9,9 @@ import io.cairn.kernel.cluster.Takeover;
 import io.cairn.kernel.request.Availability;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.EventLog.Level;
-import io.cairn.spi.environment.LazyLane;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Scheduler;
+import io.cairn.spi.internal.LazyLane;
 import io.cairn.spi.plugin.HealthCheck;
 import java.util.List;
 

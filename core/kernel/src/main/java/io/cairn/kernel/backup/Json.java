@@ -2,8 +2,8 @@
 package io.cairn.kernel.backup;
 
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.internal.JsonString;
 import io.cairn.spi.store.Bytes;
-import io.cairn.spi.text.JsonString;
 import java.util.List;
 import java.util.stream.Collectors;
 

@@ -10,7 +10,7 @@ import io.cairn.kernel.state.StateStore;
 import io.cairn.kernel.state.StoredNumbers;
 import io.cairn.spi.environment.DiskFile;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import io.cairn.spi.storage.StorageView;
 import java.io.IOException;
 import java.nio.ByteBuffer;

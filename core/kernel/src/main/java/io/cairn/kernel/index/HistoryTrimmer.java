@@ -2,7 +2,7 @@
 package io.cairn.kernel.index;
 
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 
 /** Compacts the index of a tool that replays a history, so that its memory follows the state. */
 @OnLane("caller")

@@ -3,7 +3,7 @@ package io.cairn.kernel.index;
 
 import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import java.util.List;

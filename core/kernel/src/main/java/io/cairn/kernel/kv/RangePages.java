@@ -8,7 +8,7 @@ import io.cairn.kernel.request.StoreFutures;
 import io.cairn.kernel.state.RevisionPins;
 import io.cairn.kernel.state.StateView;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;

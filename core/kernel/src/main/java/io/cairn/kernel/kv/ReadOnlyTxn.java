@@ -7,7 +7,7 @@ import io.cairn.kernel.range.RangeReader;
 import io.cairn.kernel.state.StateView;
 import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Compare;
 import io.cairn.spi.store.Operation;

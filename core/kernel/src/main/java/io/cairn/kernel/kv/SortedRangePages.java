@@ -2,7 +2,7 @@
 package io.cairn.kernel.kv;
 
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.LongRangeResult;
 import io.cairn.spi.store.RangeResult;

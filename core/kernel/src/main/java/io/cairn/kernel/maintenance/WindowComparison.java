@@ -13,7 +13,7 @@ import io.cairn.kernel.records.RevisionKey;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.kernel.state.State;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.store.Alarm;

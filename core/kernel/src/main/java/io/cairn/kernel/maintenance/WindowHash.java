@@ -9,7 +9,7 @@ import io.cairn.kernel.records.RevisionKey;
 import io.cairn.kernel.state.StoredNumbers;
 import io.cairn.kernel.state.Tables;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.store.Bytes;

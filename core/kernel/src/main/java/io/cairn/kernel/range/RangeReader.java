@@ -5,7 +5,7 @@ import io.cairn.kernel.index.IndexCursor;
 import io.cairn.kernel.index.IndexReader;
 import io.cairn.kernel.index.KeyRecord;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValue;

@@ -9,7 +9,7 @@ import io.cairn.kernel.state.FlushedEngine;
 import io.cairn.kernel.state.Tables;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.storage.Cursor;

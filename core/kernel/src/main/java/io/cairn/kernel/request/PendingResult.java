@@ -3,8 +3,8 @@ package io.cairn.kernel.request;
 
 import io.cairn.spi.consensus.DropReason;
 import io.cairn.spi.consensus.Proposal;
-import io.cairn.spi.coordination.WaitingCall;
 import io.cairn.spi.environment.InvariantViolation;
+import io.cairn.spi.internal.coordination.WaitingCall;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;

@@ -2,7 +2,7 @@
 package io.cairn.kernel.snapshot;
 
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageEngine;
 import java.util.ArrayList;

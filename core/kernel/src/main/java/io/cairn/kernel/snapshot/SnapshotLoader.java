@@ -11,7 +11,7 @@ import io.cairn.kernel.lease.LeaseRegistry;
 import io.cairn.kernel.state.StateStore;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.store.Bytes;

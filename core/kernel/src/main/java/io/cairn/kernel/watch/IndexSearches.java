@@ -4,7 +4,7 @@ package io.cairn.kernel.watch;
 import io.cairn.kernel.index.IndexView;
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.KeyRange;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.cairn.kernel.state.StatePublisher;
 import io.cairn.kernel.watch.StreamInbox.PendingEvents;
 import io.cairn.spi.auth.AccessView;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.ResponseHeader;

@@ -8,7 +8,7 @@ import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.snapshot.TestMember;
 import io.cairn.kernel.virtual.CrashingEngine;
 import io.cairn.kernel.virtual.InlineConsensus;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import io.cairn.virtualtime.VirtualDisk;
 import io.cairn.virtualtime.VirtualTime;
 import java.io.IOException;

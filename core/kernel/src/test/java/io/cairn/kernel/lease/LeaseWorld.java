@@ -32,7 +32,7 @@ import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.consensus.Proposal;
 import io.cairn.spi.consensus.QuorumConsensus;
 import io.cairn.spi.consensus.StateMachine;
-import io.cairn.spi.environment.Probe;
+import io.cairn.spi.internal.Probe;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;

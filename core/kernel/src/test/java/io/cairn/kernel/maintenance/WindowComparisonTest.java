@@ -10,7 +10,7 @@ import io.cairn.kernel.virtual.CrashingEngine;
 import io.cairn.kernel.virtual.MemoryEngines;
 import io.cairn.kernel.virtual.Metrics;
 import io.cairn.spi.consensus.Leadership;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import java.util.List;

@@ -14,7 +14,7 @@ import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.Authenticator;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.environment.EventLog;
-import io.cairn.spi.environment.Probe;
+import io.cairn.spi.internal.Probe;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;

@@ -9,7 +9,7 @@ import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.state.Tables;
 import io.cairn.kernel.virtual.CrashingEngine;
 import io.cairn.kernel.virtual.FaultyHome;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.store.Bytes;

@@ -7,7 +7,7 @@ import io.cairn.distribution.config.ConfigException;
 import io.cairn.environment.OptionValues;
 import io.cairn.environment.TypedText;
 import io.cairn.spi.auth.LoginAuthenticator;
-import io.cairn.spi.secret.SecretFile;
+import io.cairn.spi.internal.SecretFile;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthRequest.Permission;
 import io.cairn.spi.store.Bytes;

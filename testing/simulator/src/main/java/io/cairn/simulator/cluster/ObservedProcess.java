@@ -15,7 +15,7 @@ import io.cairn.simulator.environment.SimulatedNetwork;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

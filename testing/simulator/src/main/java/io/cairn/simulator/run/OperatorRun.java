@@ -12,7 +12,7 @@ import io.cairn.simulator.operator.Operator;
 import io.cairn.simulator.parts.Knobs;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import io.cairn.virtualtime.EventQueue;
 import java.util.ArrayList;
 import java.util.EnumSet;

@@ -3,7 +3,7 @@ package io.cairn.simulator.run;
 
 import io.cairn.simulator.load.Mix;
 import io.cairn.simulator.parts.Knobs;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.cairn.simulator.load.Mix;
 import io.cairn.simulator.parts.Knobs;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;

@@ -8,7 +8,7 @@ import io.cairn.simulator.RunSeeds;
 import io.cairn.simulator.load.Mix;
 import io.cairn.simulator.parts.Knobs;
 import io.cairn.simulator.parts.Parts;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;

@@ -7,7 +7,7 @@ import io.cairn.simulator.RunSeeds;
 import io.cairn.simulator.command.CairnSim;
 import io.cairn.simulator.load.Mix;
 import io.cairn.simulator.parts.Knobs;
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.internal.Scale;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.net.URL;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.spi.text;
+package io.cairn.spi.internal;
 
 import java.util.HexFormat;
 

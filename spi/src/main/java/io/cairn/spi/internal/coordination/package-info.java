@@ -12,9 +12,9 @@
  * executor} of its call. That executor must run one task at a time, and the call must end on that
  * executor.
  *
- * <p>Start reading at {@link io.cairn.spi.coordination.Locks}.
+ * <p>Start reading at {@link io.cairn.spi.internal.coordination.Locks}.
  */
 @NullMarked
-package io.cairn.spi.coordination;
+package io.cairn.spi.internal.coordination;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.spi.environment;
+package io.cairn.spi.internal;
+
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.ThreadSafe;
 
 /** A log whose level an operator can change while the member runs. */
 @ThreadSafe

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.spi.coordination;
+package io.cairn.spi.internal.coordination;
 
-import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.internal.Scale;
 import io.cairn.spi.memory.MemoryCharge;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Compare;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.spi.coordination;
+package io.cairn.spi.internal.coordination;
 
-import io.cairn.spi.coordination.Elections.Leader;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.internal.coordination.Elections.Leader;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValue;

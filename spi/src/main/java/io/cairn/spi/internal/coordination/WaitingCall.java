@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.spi.coordination;
+package io.cairn.spi.internal.coordination;
 
 import io.cairn.spi.auth.VerifiedCaller;
 import io.cairn.spi.environment.ThreadSafe;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.spi.secret;
+package io.cairn.spi.internal;
 
 import java.io.IOException;
 import java.io.InputStream;

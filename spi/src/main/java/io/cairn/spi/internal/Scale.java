@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.spi.environment;
+package io.cairn.spi.internal;
 
 import java.util.function.Supplier;
 

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.spi.environment;
+package io.cairn.spi.internal;
 
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.Scheduler;
+import io.cairn.spi.environment.ThreadSafe;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

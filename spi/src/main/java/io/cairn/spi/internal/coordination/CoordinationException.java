@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.spi.coordination;
+package io.cairn.spi.internal.coordination;
 
 /**
  * Thrown when a lock or election request is refused. The message is the one that etcd's clients

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.spi.environment;
+package io.cairn.spi.internal;
+
+import io.cairn.spi.environment.ThreadSafe;
 
 /** A fail point: lets tests take branches that are legal but rarely taken (X7). */
 @ThreadSafe

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.spi.environment;
+package io.cairn.spi.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
