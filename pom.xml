@@ -26,6 +26,7 @@
     <module>support/compiler</module>
     <module>spi</module>
     <module>testing/virtual-time</module>
+    <module>testing/harness</module>
     <module>conformance-tests</module>
     <module>archive-s3</module>
     <module>auth-rbac</module>
@@ -338,6 +339,11 @@
       <dependency>
         <groupId>io.cairn</groupId>
         <artifactId>cairn-grpc-tls</artifactId>
+        <version>${revision}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.cairn</groupId>
+        <artifactId>cairn-harness</artifactId>
         <version>${revision}</version>
       </dependency>
       <dependency>

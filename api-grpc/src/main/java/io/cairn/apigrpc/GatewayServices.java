@@ -16,7 +16,6 @@ import io.cairn.apigrpc.wire.Reply;
 import io.cairn.grpctls.TlsGate;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.route.MountedRoutes;
-import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.StoreException;
@@ -126,21 +125,7 @@ public final class GatewayServices {
     return RequestMetadata.caller(
         RequestMetadata.of(headers),
         null,
-        new Caller.Call() {
-          @Override
-          public boolean ended() {
-            return false;
-          }
-
-          @Override
-          public void onEnd(Runnable action) {
-            // The call never ends early, so the action never runs.
-          }
-
-          @Override
-          public AnswerRoom room() {
-            return AnswerRoom.UNBOUNDED;
-          }
+        new Caller.Endless() {
 
           @Override
           public String remoteAddress() {

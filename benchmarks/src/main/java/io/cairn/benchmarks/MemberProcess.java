@@ -2,10 +2,10 @@
 package io.cairn.benchmarks;
 
 import io.cairn.environment.FreePorts;
-import io.cairn.environment.harness.ChildProcess;
-import io.cairn.environment.harness.MemberCommand;
-import io.cairn.environment.harness.MemberCommand.Urls;
-import io.cairn.environment.harness.TcpRelay;
+import io.cairn.harness.ChildProcess;
+import io.cairn.harness.MemberCommand;
+import io.cairn.harness.MemberCommand.Urls;
+import io.cairn.harness.TcpRelay;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.benchmarks;
 
-import io.cairn.environment.harness.SyncTrap;
+import io.cairn.harness.SyncTrap;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.environment.FreePorts;
-import io.cairn.environment.harness.TcpRelay;
+import io.cairn.harness.TcpRelay;
 import io.cairn.networkgrpc.HostilePeerTest.RawClient;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;

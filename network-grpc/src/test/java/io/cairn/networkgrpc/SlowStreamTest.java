@@ -3,8 +3,8 @@ package io.cairn.networkgrpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.environment.harness.TcpRelay;
-import io.cairn.environment.harness.TcpRelay.Carrier;
+import io.cairn.harness.TcpRelay;
+import io.cairn.harness.TcpRelay.Carrier;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.network.PeerNetwork.Channel;

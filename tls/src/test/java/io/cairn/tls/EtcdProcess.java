@@ -4,9 +4,9 @@ package io.cairn.tls;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.cairn.environment.FreePorts;
-import io.cairn.environment.harness.ChildProcess;
-import io.cairn.environment.harness.MemberCommand;
-import io.cairn.environment.harness.MemberCommand.Urls;
+import io.cairn.harness.ChildProcess;
+import io.cairn.harness.MemberCommand;
+import io.cairn.harness.MemberCommand.Urls;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;

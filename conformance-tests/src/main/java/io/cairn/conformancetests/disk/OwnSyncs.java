@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.disk;
 
-import io.cairn.environment.harness.SyncTrap;
+import io.cairn.harness.SyncTrap;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -24,27 +24,30 @@ public record Caller(
     boolean viaGateway,
     Call call) {
 
+  /** A call that is never cancelled, and whose response may have any size. */
+  @ThreadSafe
+  public interface Endless extends Call {
+    @Override
+    default boolean ended() {
+      return false;
+    }
+
+    @Override
+    default void onEnd(Runnable action) {
+      // The call never ends, so the action never runs.
+    }
+
+    @Override
+    default AnswerRoom room() {
+      return AnswerRoom.UNBOUNDED;
+    }
+  }
+
   /** The state of a call, and the memory account of its response. */
   @ThreadSafe
   public interface Call {
     /** A call that is never cancelled. */
-    Call ENDLESS =
-        new Call() {
-          @Override
-          public boolean ended() {
-            return false;
-          }
-
-          @Override
-          public void onEnd(Runnable action) {
-            // The call is never cancelled, so the action never runs.
-          }
-
-          @Override
-          public AnswerRoom room() {
-            return AnswerRoom.UNBOUNDED;
-          }
-        };
+    Call ENDLESS = new Endless() {};
 
     /** Whether the caller has disconnected or cancelled, or its deadline has passed. */
     boolean ended();

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.client;
 
-import io.cairn.environment.harness.ChildProcess;
-import io.cairn.environment.harness.MemberCommand;
-import io.cairn.environment.harness.MemberCommand.Urls;
+import io.cairn.harness.ChildProcess;
+import io.cairn.harness.MemberCommand;
+import io.cairn.harness.MemberCommand.Urls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

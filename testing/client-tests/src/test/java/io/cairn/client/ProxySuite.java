@@ -3,7 +3,7 @@ package io.cairn.client;
 
 import io.cairn.distribution.EmbeddedServer;
 import io.cairn.distribution.StartException;
-import io.cairn.environment.harness.ChildProcess;
+import io.cairn.harness.ChildProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.cairn.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.environment.harness.ChildProcess;
+import io.cairn.harness.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,9 +2,9 @@
 package io.cairn.endtoend;
 
 import io.cairn.environment.FreePorts;
-import io.cairn.environment.harness.ChildProcess;
-import io.cairn.environment.harness.MemberCommand;
-import io.cairn.environment.harness.MemberCommand.Urls;
+import io.cairn.harness.ChildProcess;
+import io.cairn.harness.MemberCommand;
+import io.cairn.harness.MemberCommand.Urls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

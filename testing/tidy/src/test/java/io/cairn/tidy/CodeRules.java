@@ -34,6 +34,7 @@ final class CodeRules {
     "..io.cairn.client..",
     "..io.cairn.compiler..",
     "..io.cairn.consensuspostgres.jdbc..",
+    "..io.cairn.harness..",
     "..io.cairn.networkgrpc..",
     "..io.cairn.distribution..",
     "..io.cairn.server..",

@@ -17,7 +17,6 @@ import io.cairn.operations.undo.SurroundingsReader;
 import io.cairn.operations.undo.Tallies;
 import io.cairn.operations.undo.Undo;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Refusal;
 import io.cairn.spi.store.StoreException;
@@ -169,20 +168,5 @@ final class UndoJob {
   }
 
   /** Outlives the request that has started it. The audit log still names the client. */
-  private record DetachedCall(String remoteAddress) implements Caller.Call {
-    @Override
-    public boolean ended() {
-      return false;
-    }
-
-    @Override
-    public void onEnd(Runnable action) {
-      // The call never ends early, so the action never runs.
-    }
-
-    @Override
-    public AnswerRoom room() {
-      return AnswerRoom.UNBOUNDED;
-    }
-  }
+  private record DetachedCall(String remoteAddress) implements Caller.Endless {}
 }

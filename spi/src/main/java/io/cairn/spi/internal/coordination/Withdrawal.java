@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.spi.internal.coordination;
 
-import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Caller;
 
 /**
@@ -13,19 +12,4 @@ import io.cairn.spi.store.Caller;
  *
  * @param remoteAddress the address of the contender
  */
-public record Withdrawal(String remoteAddress) implements Caller.Call {
-  @Override
-  public boolean ended() {
-    return false;
-  }
-
-  @Override
-  public void onEnd(Runnable action) {
-    // The call is never cancelled, so the action never runs.
-  }
-
-  @Override
-  public AnswerRoom room() {
-    return AnswerRoom.UNBOUNDED;
-  }
-}
+public record Withdrawal(String remoteAddress) implements Caller.Endless {}

@@ -4,7 +4,6 @@ package io.cairn.spi.transport.sockets;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.memory.MemoryAccount;
 import io.cairn.spi.memory.MemoryCharge;
-import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.StoreException;
@@ -168,20 +167,5 @@ public final class SocketClient {
    * A call that never reports that it has ended. The connection's thread is blocked during the
    * call, so it cannot notice if the client disconnects.
    */
-  private record Call(String remoteAddress, MemoryAccount memory) implements Caller.Call {
-    @Override
-    public boolean ended() {
-      return false;
-    }
-
-    @Override
-    public void onEnd(Runnable action) {
-      // The call never ends early, so the action never runs.
-    }
-
-    @Override
-    public AnswerRoom room() {
-      return AnswerRoom.UNBOUNDED;
-    }
-  }
+  private record Call(String remoteAddress, MemoryAccount memory) implements Caller.Endless {}
 }

@@ -7,7 +7,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.cairn.endtoend.Concurrent;
 import io.cairn.endtoend.ServerProcess;
-import io.cairn.environment.harness.TcpRelay;
+import io.cairn.harness.TcpRelay;
 import io.cairn.tls.CertificateAuthority;
 import io.cairn.tls.ClientContexts;
 import io.cairn.tls.TlsOptions;

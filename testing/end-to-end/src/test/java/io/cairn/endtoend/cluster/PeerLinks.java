@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.endtoend.cluster;
 
-import io.cairn.environment.harness.TcpRelay;
+import io.cairn.harness.TcpRelay;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

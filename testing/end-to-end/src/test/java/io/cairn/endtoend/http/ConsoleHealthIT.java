@@ -7,7 +7,7 @@ import io.cairn.distribution.EmbeddedServer;
 import io.cairn.distribution.standard.StandardDistribution;
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.monitoring.TestCluster;
-import io.cairn.environment.harness.TcpRelay;
+import io.cairn.harness.TcpRelay;
 import io.cairn.spi.plugin.Extension;
 import io.cairn.spi.plugin.ExtensionPlugin;
 import io.cairn.spi.plugin.HealthCheck;

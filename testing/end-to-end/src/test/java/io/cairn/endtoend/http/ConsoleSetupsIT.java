@@ -7,7 +7,7 @@ import io.cairn.client.CairnClient;
 import io.cairn.consensuspostgres.jdbc.PostgresServer;
 import io.cairn.endtoend.Concurrent;
 import io.cairn.endtoend.ServerProcess;
-import io.cairn.environment.harness.TcpRelay;
+import io.cairn.harness.TcpRelay;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.tls.CertificateAuthority;
 import java.net.InetAddress;

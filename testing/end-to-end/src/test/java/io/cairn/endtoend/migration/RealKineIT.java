@@ -13,7 +13,7 @@ import io.cairn.apiprotos.etcdserverpb.TxnRequest;
 import io.cairn.endtoend.Etcdctl;
 import io.cairn.endtoend.GrpcClient;
 import io.cairn.environment.FreePorts;
-import io.cairn.environment.harness.ChildProcess;
+import io.cairn.harness.ChildProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.environment.harness;
+package io.cairn.harness;
 
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.environment.harness;
+package io.cairn.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

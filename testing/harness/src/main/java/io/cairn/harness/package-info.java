@@ -4,9 +4,9 @@
  * tests, kits and benchmarks.
  *
  * <p>No server uses this package, and it is not part of the published API. Start reading at {@link
- * io.cairn.environment.harness.ChildProcess}.
+ * io.cairn.harness.ChildProcess}.
  */
 @NullMarked
-package io.cairn.environment.harness;
+package io.cairn.harness;
 
 import org.jspecify.annotations.NullMarked;
