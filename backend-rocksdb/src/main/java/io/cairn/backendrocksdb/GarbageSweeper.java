@@ -18,7 +18,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Merges the files whose deleted records RocksDB would keep (decision 062).
+ * Merges the files whose deleted records RocksDB would keep.
  *
  * <p>RocksDB takes each deleted record to be of average size, and looks at its files only when they
  * change. It can therefore keep any amount of garbage. The sweeper samples each table by bytes. If

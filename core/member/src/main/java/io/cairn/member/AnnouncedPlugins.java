@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a member tells the others about its plugins, as labels of its version (decision 048).
+ * What a member tells the others about its plugins, as labels of its version.
  *
  * @param interceptors the names of the interceptors that it runs
  * @param required the names of the plugins that it requires of every member

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The replicated record of whether a cluster has served clients (decision 070).
+ * The replicated record of whether a cluster has served clients.
  *
  * <p>A member of any release publishes its attributes before it serves, and a restore discards
  * them. So published attributes are that record, unless they have the label {@link #AWAITS_USERS}.

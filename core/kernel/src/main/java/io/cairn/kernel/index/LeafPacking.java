@@ -7,8 +7,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves rows between neighbouring leaves, so that a tree needs fewer pages (decision 063). Each
- * method invalidates the editor's saved path.
+ * Moves rows between neighbouring leaves, so that a tree needs fewer pages. Each method invalidates
+ * the editor's saved path.
  */
 final class LeafPacking {
   /** A compaction leaves less than one page unused among this many leaves. */

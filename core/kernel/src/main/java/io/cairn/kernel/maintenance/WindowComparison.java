@@ -28,7 +28,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the stored history of all members, one window of revisions at a time (decision 064).
+ * Compares the stored history of all members, one window of revisions at a time.
  *
  * <p>A pass goes from the oldest record to the revision at which it began. The next pass follows
  * after a compaction, a join or an hour. During a long pass, each step also compares the records

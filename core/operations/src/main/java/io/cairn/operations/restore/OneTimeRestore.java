@@ -30,9 +30,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Restores a cluster of one at a server's first start (decision 046). The server's options may
- * outlive all data directories, so the restore leaves a receipt at its source, and never runs if it
- * finds one.
+ * Restores a cluster of one at a server's first start. The server's options may outlive all data
+ * directories, so the restore leaves a receipt at its source, and never runs if it finds one.
  */
 public final class OneTimeRestore {
   private static final String STAGING = "restoring";

@@ -26,7 +26,7 @@ import java.util.Optional;
 
 /**
  * Chooses between localhost and all addresses, so that a new default does not expose an existing
- * store (decision 071).
+ * store.
  *
  * @param disk the data directory
  */

@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Reports a store that would vanish with its container, or hide another store (decision 060). The
- * checks log a warning, or throw {@link StartRefusal}.
+ * Reports a store that would vanish with its container, or hide another store. The checks log a
+ * warning, or throw {@link StartRefusal}.
  */
 final class VolumeCheck {
   private static final String DATA = "data-dir";
