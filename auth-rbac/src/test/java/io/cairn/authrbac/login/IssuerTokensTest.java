@@ -507,6 +507,7 @@ final class IssuerTokensTest {
                 Optional.empty(),
                 new Claim("sub", ""),
                 Optional.empty()))
-        .hasMessageContainingAll("https://", "http://issuer.example");
+        .hasMessageContaining("https://")
+        .hasMessageNotContaining("issuer.example");
   }
 }

@@ -8,6 +8,7 @@ import io.cairn.spi.store.DeleteResult;
 import io.cairn.spi.store.HeaderResult;
 import io.cairn.spi.store.KeyValue;
 import io.cairn.spi.store.KeyValueFormat;
+import io.cairn.spi.store.KvService;
 import io.cairn.spi.store.LeaseService;
 import io.cairn.spi.store.Operation;
 import io.cairn.spi.store.OperationResult;
@@ -21,7 +22,6 @@ import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.store.TxnRequest;
 import io.cairn.spi.store.TxnResult;
-import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -95,12 +95,15 @@ final class ScriptedStore {
         Proxy.newProxyInstance(
             service.getClassLoader(),
             new Class<?>[] {service},
-            (self, method, arguments) -> {
+            (_, method, arguments) -> {
               if (arguments != null) {
                 return call(method, Arrays.asList(arguments));
               }
-              if (method.isDefault()) {
-                return InvocationHandler.invokeDefault(self, method);
+              if (method.getName().equals("isServing")) {
+                return true;
+              }
+              if (method.getName().equals("txnElementsMax")) {
+                return KvService.TXN_ELEMENTS_MAX;
               }
               return method.getDeclaringClass() == StoreService.class
                   ? proxy(method.getReturnType())

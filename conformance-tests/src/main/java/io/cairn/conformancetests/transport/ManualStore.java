@@ -6,6 +6,8 @@ import com.google.common.reflect.Reflection;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthResult;
 import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.KvService;
+import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.StoreService;
@@ -58,9 +60,27 @@ final class ManualStore {
 
   @SuppressWarnings("FutureReturnValueIgnored") // The proxy returns the future to the transport.
   private @Nullable Object serve(Method method, List<Object> arguments) {
-    if (arguments.isEmpty()) {
-      return proxy(method.getReturnType(), this::serve);
-    }
+    return switch (method.getName()) {
+      case "isServing" -> true;
+      case "txnElementsMax" -> KvService.TXN_ELEMENTS_MAX;
+      case "authorizeLargeRequest" -> CompletableFuture.completedFuture(true);
+      case "inspect", "usage" -> refused();
+      case "rangeOfAnyLength" ->
+          service().kv().range((Caller) arguments.getFirst(), (RangeRequest) arguments.getLast());
+      default ->
+          arguments.isEmpty()
+              ? proxy(method.getReturnType(), this::serve)
+              : serveRequest(method, arguments);
+    };
+  }
+
+  /** These calls are Cairn's own, and no rule covers them. */
+  private static CompletionStage<?> refused() {
+    return CompletableFuture.failedStage(new StoreException(new Reason.NotBuiltIn("inspection")));
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // The proxy returns the future to the transport.
+  private Object serveRequest(Method method, List<Object> arguments) {
     Caller caller = (Caller) arguments.getFirst();
     CompletableFuture<Boolean> isClosed = new CompletableFuture<>();
     if (method.getReturnType() == CompletionStage.class) {
@@ -72,6 +92,7 @@ final class ManualStore {
         (ofStream, values) ->
             switch (ofStream.getName()) {
               case "close" -> isClosed.complete(true);
+              case "readAgain" -> refused();
               case "next" -> messageOf(ready.poll());
               default -> {
                 CompletableFuture<Object> response = hand(ofStream, caller, values, isClosed);

@@ -67,7 +67,7 @@ final class UnitsTest {
   })
   void ambiguousQuantityIsRefused(String option, String text) {
     assertThatThrownBy(() -> read(Map.of(), "--" + option + "=" + text))
-        .hasMessageContainingAll(option, text);
+        .hasMessageContainingAll(option, "it must be");
   }
 
   @Test

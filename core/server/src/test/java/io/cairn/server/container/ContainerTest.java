@@ -196,7 +196,7 @@ final class ContainerTest {
   @CsvSource({"restored, true", "stopped, false", "killed, false"})
   void restoredStoreIsNewUntilItHasServed(String name, boolean isPublic) throws IOException {
     Path data = Files.createDirectories(root.resolve("bitnami/etcd")).resolve("data");
-    Path stores = Path.of("src/test/resources/io/cairn/distribution/r6-directories.zip");
+    Path stores = Path.of("src/test/resources/io/cairn/server/r6-directories.zip");
     try (FileSystem zip = FileSystems.newFileSystem(stores);
         Stream<Path> files = Files.walk(zip.getPath(name))) {
       for (Path file : files.toList()) {
