@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.member;
 
+import io.cairn.kernel.cluster.Departure;
+import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.directory.SmallFile;
 import io.cairn.spi.environment.Disk;
@@ -9,17 +11,23 @@ import io.cairn.spi.environment.ThreadSafe;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.io.IOException;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Lets {@code --force-new-cluster} act once, however long it stays set. The file {@code
  * member/FORCED} records that the option is used up, until a start without it. Its first line says
  * where the member ran, because a copy that runs elsewhere has not used the option. After a
  * refusal, the reason follows.
+ *
+ * <p>The file {@code member/OUSTED} records that another member has taken over. It has this
+ * member's id and the kind of its departure, and only a takeover of its own removes it.
  */
 @ThreadSafe
 @Singleton
 final class ForceOption {
   private static final String FILE = MemberDirectory.MEMBER + "/FORCED";
+  private static final String OUSTED = MemberDirectory.MEMBER + "/OUSTED";
 
   /** The reason names members, whose names can be longer than a small file. */
   private static final int REASON_CHARS_MAX = 1000;
@@ -70,7 +78,30 @@ final class ForceOption {
     if (start.forceNew()) {
       SmallFile.replace(disk, FILE, place);
     }
+    if (disk.exists(OUSTED)) {
+      disk.remove(OUSTED);
+      disk.syncDirectory(MemberDirectory.MEMBER);
+    }
     isPending = false;
+  }
+
+  /** Otherwise the member would serve again whenever the one that has taken over is down. */
+  void recordOusting(long member, Departure how) throws IOException {
+    SmallFile.replace(disk, OUSTED, ousting(member, how));
+  }
+
+  /**
+   * Returns how another member's takeover has ended an earlier run, unless this start is forced.
+   */
+  Optional<Departure> findOusting(long member) throws IOException {
+    String record = !isPending && disk.exists(OUSTED) ? SmallFile.read(disk, OUSTED) : "";
+    return Stream.of(Departure.values())
+        .filter(how -> record.equals(ousting(member, how)))
+        .findAny();
+  }
+
+  private static String ousting(long member, Departure how) {
+    return MemberIds.text(member) + " " + how + "\n";
   }
 
   /**

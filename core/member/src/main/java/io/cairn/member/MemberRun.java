@@ -49,7 +49,8 @@ public final class MemberRun implements AutoCloseable {
       "another member has taken over with --force-new-cluster, but lacks entries that this one has"
           + " committed, so this member stops and keeps its files. To keep the other member's"
           + " history, add this member again, and start it with an empty data directory. To keep"
-          + " this one, stop all other members, and start this one with --force-new-cluster";
+          + " this one, stop all other members, and start this one with --force-new-cluster; if it"
+          + " has that option already, first start it without";
 
   /** The parts that can be created only when the directory is open. */
   static final class Parts {
@@ -150,6 +151,12 @@ public final class MemberRun implements AutoCloseable {
   }
 
   private void openEngine(Steps steps) throws IOException {
+    Optional<Departure> earlier = force.findOusting(home.identity().memberId());
+    if (earlier.isPresent()) {
+      departed.complete(earlier.get());
+      leave(steps);
+      return;
+    }
     if (replication.rejoins()) {
       if (parts.consensus.get() instanceof QuorumConsensus quorum) {
         quorum.whenLogIsLost(this::takeOverLoss);
@@ -470,6 +477,9 @@ public final class MemberRun implements AutoCloseable {
     try {
       if (departed.isDone()) {
         replication.departed();
+        if (departed.join() != Departure.REMOVED) {
+          force.recordOusting(home.identity().memberId(), departed.join());
+        }
       }
     } catch (IOException e) {
       log.error("cannot record the removal of this member", field("error", home.describe(e)));

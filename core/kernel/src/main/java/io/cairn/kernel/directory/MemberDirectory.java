@@ -35,6 +35,7 @@ import java.util.zip.CRC32C;
  *   <tr><td>{@code LISTEN}</td><td>in the container image: whether the member has listened for
  *   clients on all addresses</td></tr>
  *   <tr><td>{@code FORCED}</td><td>{@code --force-new-cluster} is used up</td></tr>
+ *   <tr><td>{@code OUSTED}</td><td>another member has taken over</td></tr>
  *   <tr><td>{@code PEER-KEY}</td><td>the key by which the members recognize each other; the peer
  *   network writes it</td></tr>
  *   <tr><td>{@code wal}</td><td>the consensus log</td></tr>

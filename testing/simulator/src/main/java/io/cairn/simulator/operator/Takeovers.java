@@ -108,6 +108,14 @@ final class Takeovers {
     if (first.isServing()) {
       site.fail("V7", first + " serves, although " + second + " has taken over later");
     }
+    second.kill();
+    first.start();
+    site.await("the next start of " + first, () -> first.isServing() || first.hasGivenUp());
+    if (first.isServing()) {
+      site.fail("V7", first + " has forgotten the later takeover of " + second);
+    }
+    second.start();
+    remedies.awaitServing(List.of(second));
     site.reached.count("takeovers that a later one ends");
     site.ledger.continueAt(second, 0);
     order.subList(2, order.size()).forEach(Machine::start);
