@@ -10,7 +10,7 @@ public final class TypedText {
   public static final String HIDDEN = "***";
 
   private static final Pattern AFTER_NAME = Pattern.compile("(?s)[^\\w.+-].*");
-  private static final Pattern URL_PASSWORD = Pattern.compile("(://[^/@:\\s\"\\\\]*+:)[^/\\s\"]*@");
+  private static final Pattern URL_PASSWORD = Pattern.compile("(://[^/@:\\s\"\\\\]*+:)[^\\s\"]*@");
 
   private TypedText() {}
 

@@ -29,10 +29,13 @@ public final class InitialUsers {
 
   // The variables of these two options protect Bitnami's image of etcd.
   private static final Flag<String> PASSWORD =
-      SECTION.secret(
-          "root-password", "Without a users file: enable authentication with only the user root.");
+      SECTION.protecting(
+          SECTION.secret(
+              "root-password",
+              "Without a users file: enable authentication with only the user root."));
   private static final Flag<Optional<Path>> PASSWORD_FILE =
-      SECTION.path("root-password-file", "File with that password; it takes precedence.");
+      SECTION.protecting(
+          SECTION.path("root-password-file", "File with that password; it takes precedence."));
 
   /**
    * The supplier throws if the options are unusable, which matters only to a store without users.

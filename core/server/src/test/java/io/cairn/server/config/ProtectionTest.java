@@ -45,6 +45,8 @@ final class ProtectionTest {
     "CAIRN_ARCHIVE_KEY_FILE, archive-key-file",
     "ETCD_CLIENT_CERT_AUHT, client-cert-auth",
     "ETCD_TRUSTED_PEER_CA_FILE, peer-trusted-ca-file",
+    "ETCD_ROOT_PASWORD, root-password",
+    "ETCD_ROOT_PASSWORD_FLIE, root-password-file",
     "ETCD_INITIAL_USER_FILE, initial-users-file",
     "ETCD_AUDITLOG, audit-log",
     "ETCD_POSTGRESQL_SCHEMA, postgres-schema"

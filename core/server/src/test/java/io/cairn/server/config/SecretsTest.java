@@ -56,6 +56,14 @@ final class SecretsTest {
         .doesNotContain(MARK);
   }
 
+  @Test
+  void passwordWithASlashIsHiddenInAUrl() {
+    List<String> flags = List.of("--archive-url=s3://id:" + MARK + "/x@bucket/path");
+
+    assertThat(Secrets.shown(flags, Standard.TABLE))
+        .containsExactly("--archive-url=s3://id:***@bucket/path");
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
