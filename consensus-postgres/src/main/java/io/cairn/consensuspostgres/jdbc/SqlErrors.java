@@ -26,23 +26,26 @@ final class SqlErrors {
         error.getCause() instanceof InvocationTargetException call
             ? call.getCause()
             : error.getCause();
-    if (server == null && cause != null && cause.getMessage() != null) {
+    if (server == null
+        && cause != null
+        && cause.getMessage() != null
+        && !text.contains(cause.getMessage())) {
       text += " (" + cause.getMessage() + ")";
     }
-    boolean isUnverified =
-        cause instanceof SSLHandshakeException || text.contains("does not support SSL");
     return text.replaceAll("\\s+", " ").replaceFirst("\\.$", "")
-        + (isUnverified
-            ? "; set sslrootcert in --postgres-url to the server's CA, or sslmode=disable to"
-                + " connect without TLS"
+        + (cause instanceof SSLHandshakeException
+            ? "; set sslrootcert in --postgres-url to the server's CA"
+            : "")
+        + (text.contains("does not support SSL")
+            ? "; turn on TLS in the server, or set sslmode=disable in --postgres-url"
             : "")
         + (text.contains("hostnameverifier")
             ? "; use a host name of the server's certificate in --postgres-url, or"
                 + " sslmode=verify-ca"
             : "")
         + (text.contains("not allowed by requireAuth")
-            ? "; check require_auth in --postgres-url. To send the password as clear text, set"
-                + " sslmode"
+            ? "; if the server asks for the password as clear text, and may have it, add"
+                + " sslmode=prefer to --postgres-url. Otherwise check require_auth"
             : "")
         + advice(Objects.requireNonNullElse(error.getSQLState(), ""));
   }
