@@ -62,6 +62,11 @@ final class DiskTrials {
       return at(cut).phase() + cut.call() + cut.loss();
     }
 
+    boolean hasReported(Fault.Site hit) {
+      int next = hit.mark() + 1;
+      return next < marks.size() && marks.get(next).phase() == Phase.AFTER_THE_ERROR;
+    }
+
     boolean isInOpen(Fault.Site site) {
       return site.mark() >= 0 && marks.get(site.mark()).phase() == Phase.DURING_OPEN;
     }
@@ -163,7 +168,8 @@ final class DiskTrials {
     int failed = 0;
     for (Fault.Site site : sampler.pick(sites, count, rehearsal::kindOf)) {
       Injection fault = Objects.requireNonNull(calls.get(site));
-      failed += tryFault(site, fault, steps, rehearsal) ? 1 : 0;
+      // These runs are many, so a power cut follows only an error that the open has swallowed.
+      failed += tryFault(site, fault, steps, rehearsal, false) ? 1 : 0;
     }
     return new Explorer.Coverage(failed, sites.size());
   }
@@ -194,15 +200,28 @@ final class DiskTrials {
     List<Fault.Site> sites =
         worthTrying(fault.sites().apply(rehearsal.recording()), rehearsal::kindOf);
     for (Fault.Site site : sampler.pick(sites, count, rehearsal::kindOf)) {
-      var _ = tryFault(site, fault, steps, rehearsal);
+      var _ = tryFault(site, fault, steps, rehearsal, true);
     }
   }
 
   /** Returns whether the fault has hit a call, which it may not if the engine's calls vary. */
-  private boolean tryFault(Fault.Site site, Injection fault, List<Step> steps, Run rehearsal) {
+  private boolean tryFault(
+      Fault.Site site, Injection fault, List<Step> steps, Run rehearsal, boolean cutsIfReported) {
     int before = faults;
     try {
-      attempt(rehearsal.kindOf(site), () -> injectAt(site, fault, steps, rehearsal));
+      attempt(
+          rehearsal.kindOf(site),
+          () -> {
+            Run run = injectAt(site, fault, steps, rehearsal);
+            run.recording()
+                .findFault()
+                .ifPresent(hit -> {
+                  faults++;
+                  if (cutsIfReported || !run.hasReported(hit)) {
+                    cutsAfter(hit, run).forEach(cut -> recover(run, cut, false));
+                  }
+                });
+          });
       return faults > before;
     } catch (BrokenRule e) {
       throw new BrokenRule(
@@ -218,43 +237,36 @@ final class DiskTrials {
     }
   }
 
-  private void injectAt(Fault.Site site, Injection fault, List<Step> steps, Run rehearsal) {
-    Run run =
-        subject.inNewDirectory(directory -> {
-          Run faulty;
-          try (Trace trace = Trace.start(directory, rehearsal.recording(), fault.effect(), site)) {
-            try {
-              List<Mark> marks =
-                  new Execution(
-                          subject, directory, List.of(Contents.EMPTY), trace, fault.reportedLike())
-                      .run(steps);
-              faulty = new Run(trace.finish(), marks);
-            } catch (BrokenRule e) {
-              Recording failed = trace.finish();
-              if (failed.findFault().filter(hit -> hit.call().equals("unlock")).isEmpty()) {
-                throw e;
-              }
-              // The JDK cannot close a channel whose lock it has failed to release.
-              return new Run(failed, List.of());
-            }
+  private Run injectAt(Fault.Site site, Injection fault, List<Step> steps, Run rehearsal) {
+    return subject.inNewDirectory(directory -> {
+      Run faulty;
+      try (Trace trace = Trace.start(directory, rehearsal.recording(), fault.effect(), site)) {
+        try {
+          List<Mark> marks =
+              new Execution(
+                      subject, directory, List.of(Contents.EMPTY), trace, fault.reportedLike())
+                  .run(steps);
+          faulty = new Run(trace.finish(), marks);
+        } catch (BrokenRule e) {
+          Recording failed = trace.finish();
+          if (failed.findFault().filter(hit -> hit.call().equals("unlock")).isEmpty()) {
+            throw e;
           }
-          try {
-            new Execution(subject, directory, faulty.marks().getLast().recoverable(), null, null)
-                .run(AFTER_RECOVERY);
-          } catch (BrokenRule e) {
-            throw new BrokenRule(
-                e.rule().equals(Subject.ANY_RULE) ? "S4" : e.rule(),
-                "when the disk works again, the recovery fails " + e.getMessage(),
-                e.getCause());
-          }
-          return faulty;
-        });
-    run.recording()
-        .findFault()
-        .ifPresent(hit -> {
-          faults++;
-          cutsAfter(hit, run).forEach(cut -> recover(run, cut, false));
-        });
+          // The JDK cannot close a channel whose lock it has failed to release.
+          return new Run(failed, List.of());
+        }
+      }
+      try {
+        new Execution(subject, directory, faulty.marks().getLast().recoverable(), null, null)
+            .run(AFTER_RECOVERY);
+      } catch (BrokenRule e) {
+        throw new BrokenRule(
+            e.rule().equals(Subject.ANY_RULE) ? "S4" : e.rule(),
+            "when the disk works again, the recovery fails " + e.getMessage(),
+            e.getCause());
+      }
+      return faulty;
+    });
   }
 
   /**
