@@ -18,7 +18,7 @@ public sealed interface Question {
 
   /**
    * Asks for the {@link io.cairn.kernel.inspection.Changes} up to the revision {@code until}, or
-   * for all if that is 0. Members of R6 and earlier ignore {@code from}.
+   * for all if that is 0.
    */
   record History(KeyRange range, long from, long until, int limit) implements Question {}
 
