@@ -146,14 +146,16 @@ final class ConfigDocument {
     return "line " + (mark.getLine() + 1) + ", column " + (mark.getColumn() + 1);
   }
 
-  /** Refuses an archive key that only a later document sets, because the archive would lack it. */
+  /** Refuses a key or password that only a later document sets, because the data would be open. */
   private static void refuseUnreadKey(String text, Node first, Path path) {
     int end = text.offsetByCodePoints(0, first.getEndMark().orElseThrow().getIndex());
-    Matcher key = Pattern.compile("(?m)^[ \"']*" + Protection.ARCHIVE_KEY).matcher(text);
-    if (key.find() && key.start() >= end) {
-      throw ConfigException.invalid(
-          "only the first YAML document of '%s' is read; move '%s' into it"
-              .formatted(path, Protection.ARCHIVE_KEY));
+    for (String name : List.of(Protection.ARCHIVE_KEY, "root-password", "initial-users-file")) {
+      Matcher key = Pattern.compile("(?m)^[ \"']*" + name).matcher(text);
+      if (key.find() && key.start() >= end) {
+        throw ConfigException.invalid(
+            "only the first YAML document of '%s' is read; move '%s' into it"
+                .formatted(path, name));
+      }
     }
   }
 

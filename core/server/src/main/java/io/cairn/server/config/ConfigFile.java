@@ -151,6 +151,9 @@ final class ConfigFile {
     Map<String, String> security = SECURITY.get(key);
     Map<String, String> section = security == null ? SECTIONS.get(key) : security;
     if (value == null) {
+      if (InitialUsers.SECTION.has(key)) {
+        values.put(key, "");
+      }
       return;
     }
     if (section != null) {
@@ -166,7 +169,9 @@ final class ConfigFile {
     } else if (option == null) {
       unknown(key);
       if (value instanceof Map<?, ?> entries) {
-        entries.keySet().forEach(inner -> ignored.add(key + "." + name(inner)));
+        entries
+            .keySet()
+            .forEach(inner -> ignored.addAll(List.of(key + "." + name(inner), name(inner))));
       }
     } else if (FLAGS_ONLY.contains(key)) {
       ignored(key, "key in the configuration file has no effect; set it with a command-line flag");

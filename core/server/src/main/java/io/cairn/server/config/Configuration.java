@@ -105,22 +105,15 @@ public final class Configuration implements Settings {
             "path",
             file));
     Map<String, String> values = ConfigFile.read(Path.of(file), entries, table, notices);
-    if (!peek(arguments, environment, Protection.ARCHIVE_KEY).isEmpty()) {
-      new Protection(table, values)
-          .require(
-              Protection.ARCHIVE_KEY,
-              "with --config-file, the flag or variable for the archive's key");
-    }
-    for (OptionSection section : List.of(InitialUsers.SECTION, FirstStateOptions.SECTION)) {
-      List<String> names = section.options().stream().map(Option::name).toList();
-      if (names.stream().allMatch(name -> values.getOrDefault(name, "").isEmpty())) {
-        names.stream()
-            .filter(name -> !peek(arguments, environment, name).isEmpty())
-            .forEach(name ->
-                new Protection(table, values)
-                    .require(name, "with --config-file, the flag or variable"));
+    Protection protection = new Protection(table, values);
+    for (Option option : table.all()) {
+      String value =
+          flags.getOrDefault(option.name(), environment.getOrDefault(option.variable(), ""));
+      if (!value.isEmpty() && !value.equals(option.defaultValue())) {
+        protection.checkOverridden(option.name());
       }
     }
+    checkUnknownVariables(table, values, environment, notices);
     return new Configuration(table, values, notices, true);
   }
 
@@ -195,7 +188,7 @@ public final class Configuration implements Settings {
                     .formatted(option.variable(), option.name())));
         continue;
       }
-      if (value.isEmpty()) {
+      if (value.isEmpty() && !InitialUsers.SECTION.has(option.name())) {
         continue;
       }
       try {

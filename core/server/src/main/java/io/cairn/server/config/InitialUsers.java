@@ -7,6 +7,7 @@ import io.cairn.server.option.OptionSection;
 import io.cairn.server.option.Setting;
 import io.cairn.spi.auth.LoginAuthenticator;
 import io.cairn.spi.internal.SecretFile;
+import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.Settings;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.Bytes;
@@ -66,6 +67,16 @@ public final class InitialUsers {
   }
 
   private static Optional<List<AuthRequest>> read(Settings values) {
+    if (FILE.of(values).isEmpty() && !hasPassword(values)) {
+      // A script or template leaves an empty text where its own variable is missing.
+      for (Option option : SECTION.options()) {
+        if (values.isGiven(option.name())) {
+          throw ConfigException.invalid(
+              "--%s is empty; give it a value, or remove it to run without users"
+                  .formatted(option.name()));
+        }
+      }
+    }
     if (FILE.of(values).isPresent() && hasPassword(values)) {
       values.warn(
           "the users file takes precedence over the password for root", "option", FILE.toString());

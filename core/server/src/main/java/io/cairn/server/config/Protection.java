@@ -6,6 +6,7 @@ import io.cairn.environment.TypedText;
 import io.cairn.spi.plugin.Option;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Refuses an unknown variable or key that is a misspelling or synonym of a protecting option. Other
@@ -62,6 +63,20 @@ final class Protection {
     }
   }
 
+  /** Checks an option whose flag or variable is overridden by the configuration file. */
+  void checkOverridden(String option) {
+    boolean isNeeded =
+        Stream.of(InitialUsers.SECTION, FirstStateOptions.SECTION)
+            .filter(section -> section.has(option))
+            .findAny()
+            // The file may use another option of the section for the same purpose.
+            .map(section -> section.options().stream().map(Option::name).noneMatch(this::isSet))
+            .orElseGet(() -> option.equals(ARCHIVE_KEY) || isProtecting(option));
+    if (isNeeded) {
+      require(option, "with --config-file, the flag or variable");
+    }
+  }
+
   private boolean isProtecting(String option) {
     return SecurityOptions.contains(option)
         || PROTECTING.matcher(option).matches()
@@ -73,7 +88,7 @@ final class Protection {
   }
 
   /** Refuses to run without an option that {@code what} was meant to set. */
-  void require(String option, String what) {
+  private void require(String option, String what) {
     boolean isNeedless = option.equals(ARCHIVE_KEY) && !isSet(ArchiveSettings.URL.name());
     if (!isSet(option) && !isNeedless) {
       throw ConfigException.invalid(

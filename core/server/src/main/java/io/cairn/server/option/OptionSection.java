@@ -112,4 +112,9 @@ public final class OptionSection {
   public List<Setting<?>> settings() {
     return List.copyOf(settings);
   }
+
+  /** Whether the section has an option of this name. */
+  public boolean has(String option) {
+    return options().stream().anyMatch(each -> each.name().equals(option));
+  }
 }

@@ -58,6 +58,44 @@ final class ProtectionTest {
     assertThat(read(environment, "--" + option + "=true").isGiven(option)).isTrue();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "ETCD_ROOT_PASWORD, root-password",
+    "ETCD_CLIENT_CERT_AUTH, client-cert-auth",
+    "ETCD_AUDIT_LOG, audit-log"
+  })
+  void protectingVariableBesideAFileIsRefused(String variable, String option) throws IOException {
+    Map<String, String> environment = Map.of(variable, "true");
+
+    assertThatThrownBy(() -> readFile("", environment)).hasMessageContaining("'" + option + "'");
+    assertThat(readFile(option + ": true", environment).isGiven(option)).isTrue();
+  }
+
+  @Test
+  void variableWithItsDefaultMayStandBesideAFile() throws IOException {
+    Map<String, String> environment = Map.of("ETCD_CLIENT_CERT_AUTH", "false", "ETCD_NAME", "a");
+
+    assertThat(readFile("", environment).isGiven("name")).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"auth: {root-password: x}", "auth: {root-pasword: x}", "---\nroot-password: x"})
+  void misplacedRootPasswordIsRefused(String line) {
+    assertThatThrownBy(() -> readFile(line, Map.of())).hasMessageContaining("'root-password'");
+  }
+
+  @Test
+  void emptyRootPasswordIsRefused() throws IOException {
+    for (Configuration empty :
+        List.of(
+            read(Map.of("ETCD_ROOT_PASSWORD", "")),
+            read(Map.of(), "--root-password="),
+            readFile("root-password:", Map.of()))) {
+      assertThatThrownBy(empty::resolve).hasMessageContaining("--root-password is empty");
+    }
+  }
+
   @Test
   void keyThatTheFileWouldOverrideIsRefused() {
     assertThatThrownBy(() -> readFile("", Map.of("ETCD_ARCHIVE_KEY_FILE", "/k")))
