@@ -10,6 +10,7 @@ import io.cairn.distribution.EmbeddedServer;
 import io.cairn.distribution.StartException;
 import io.cairn.environment.FreePorts;
 import io.cairn.kernel.Kernel;
+import io.cairn.member.StartResult;
 import io.cairn.server.config.Configuration;
 import io.cairn.server.config.ServerConfig;
 import io.cairn.server.plugins.Plugins;
@@ -102,7 +103,7 @@ final class MissingFilesTest {
   void memberRecoversEverythingOrRefusesToStart(Row row) throws Exception {
     run(row);
     StoredMember stored = new StoredMember(scratch.resolve("tested"));
-    String whole = recover();
+    String whole = recover("no damage").orElseThrow();
     assertThat(whole).contains("revision " + (1 + WRITES));
     stored.restore();
 
@@ -120,11 +121,7 @@ final class MissingFilesTest {
         if (isNew(row)) {
           continue;
         }
-        try {
-          assertThat(recover()).as(damage).isEqualTo(whole);
-        } catch (StartException refusal) {
-          assertThat(refusal.getMessage()).as(damage).matches(REFUSAL);
-        }
+        recover(damage).ifPresent(found -> assertThat(found).as(damage).isEqualTo(whole));
       }
     }
   }
@@ -173,8 +170,8 @@ final class MissingFilesTest {
         && !(row.hasWalDir() && Files.exists(log) && !list(log).isEmpty());
   }
 
-  /** Starts the member, waits for recovery, and stops the member. Recovery needs no peers. */
-  private String recover() throws Exception {
+  /** Returns what a start recovers, which needs no peers, unless it is duly refused. */
+  private Optional<String> recover(String damage) throws Exception {
     ServerConfig config = Configuration.read(options, Map.of()).resolve();
     CompletableFuture<String> found = new CompletableFuture<>();
     CompletableFuture<Server> created = new CompletableFuture<>();
@@ -194,9 +191,14 @@ final class MissingFilesTest {
         };
     Server server = Server.of(config, log);
     created.complete(server);
-    var _ = server.attempt(Optional.empty(), found);
+    StartResult result = server.attempt(Optional.empty(), found);
     server.stop();
-    return found.join();
+    if (result instanceof StartResult.Refused refused) {
+      assertThat(refused.message()).as(damage).matches(REFUSAL);
+      return Optional.empty();
+    }
+    assertThat(found).as(damage).isCompleted();
+    return Optional.of(found.join());
   }
 
   private static String describe(Kernel kernel) {
