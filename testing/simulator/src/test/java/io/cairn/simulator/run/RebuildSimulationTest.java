@@ -44,7 +44,7 @@ final class RebuildSimulationTest {
   void damagedAndDeletedEnginesAreRebuilt() {
     List<Fault.Timed> faults = new ArrayList<>();
     for (int i = 0; i < 6; i++) {
-      long at = 2_000 + 2_500L * i;
+      long at = 2_000 + 5_000L * i;
       long member = 1L + i % 3;
       if (i % 2 == 1) {
         faults.add(new Fault.Timed(at, new Fault.Crash(member, true)));
@@ -62,12 +62,12 @@ final class RebuildSimulationTest {
             10_000,
             Mix.LEASE_SECONDS);
 
-    // The schedule decides how many of the faults can be injected, so several seeds count together.
+    // A fault is left out while an earlier repair lasts, so several seeds count together.
     Map<String, Long> reached = new HashMap<>();
     for (long seed = 1; seed <= 5; seed++) {
       Outcome outcome =
           Simulation.run(
-              new Plan(seed, 3, 2, 1, 0, false, 17_000, knobs, Scale.FULL, mix, faults),
+              new Plan(seed, 3, 2, 1, 0, false, 32_000, knobs, Scale.FULL, mix, faults),
               Parts.ofCairn());
       assertThat(outcome.violations()).isEmpty();
       outcome.reached().forEach((event, count) -> reached.merge(event, count, Long::sum));
@@ -80,7 +80,7 @@ final class RebuildSimulationTest {
             "log: the scrub has found damage in the storage engine");
     // Damage to a replacement engine before it serves ends in one finished repair, not two.
     assertThat(reached.get("log: this member has repaired itself"))
-        .isGreaterThanOrEqualTo(5 * 4)
+        .isGreaterThanOrEqualTo(5 * 5)
         .isEqualTo(
             reached.getOrDefault("records damaged", 0L)
                 + reached.getOrDefault("engines deleted", 0L)
