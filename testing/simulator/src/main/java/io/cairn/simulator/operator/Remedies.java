@@ -31,7 +31,8 @@ final class Remedies {
           new Advice("has been copied; start with an empty data directory", this::replace),
           new Advice("error validating peerURLs", this::startWithCurrentMembers),
           new Advice("cannot fetch cluster info", Machine::start),
-          new Advice("Restart the member with the key", this::supplyKey));
+          new Advice("Restart the member with the key", this::supplyKey),
+          new Advice("use 'etcdctl member promote'", this::promote));
 
   Remedies(Site site) {
     this.site = site;
@@ -87,6 +88,17 @@ final class Remedies {
           site.machines.stream().filter(each -> asked.lists(each.url)).toList();
     }
     machine.start();
+  }
+
+  private void promote(Machine machine) {
+    if (!machine.isServing()) {
+      var _ =
+          findAt(machine.url)
+              .flatMap(learner ->
+                  site.attempt(
+                      site.pick(site.others(machine)),
+                      store -> store.cluster().promote(Caller.LOCAL, learner.id())));
+    }
   }
 
   private void supplyKey(Machine machine) {
