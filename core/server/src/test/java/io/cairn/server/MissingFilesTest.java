@@ -193,12 +193,15 @@ final class MissingFilesTest {
     created.complete(server);
     StartResult result = server.attempt(Optional.empty(), found);
     server.stop();
-    if (result instanceof StartResult.Refused refused) {
-      assertThat(refused.message()).as(damage).matches(REFUSAL);
-      return Optional.empty();
+    switch (result) {
+      case StartResult.Refused refused -> assertThat(refused.message()).as(damage).matches(REFUSAL);
+      case StartResult.Restart restart -> assertThat(restart.reason()).as(damage).matches(REFUSAL);
+      default -> {
+        assertThat(found).as(damage).isCompleted();
+        return Optional.of(found.join());
+      }
     }
-    assertThat(found).as(damage).isCompleted();
-    return Optional.of(found.join());
+    return Optional.empty();
   }
 
   private static String describe(Kernel kernel) {
