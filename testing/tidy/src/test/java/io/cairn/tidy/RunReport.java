@@ -143,6 +143,7 @@ final class RunReport {
     return name.contains("src/test/java/")
         && !name.contains("/templates/") // These run in the projects that are made from them.
         && !name.contains("/src/it/") // The stage "installed" checks that these have run.
+        && !name.endsWith("/FreezeRelease.java") // A step of a release, which writes test data.
         && CONCRETE_CLASS.matcher(source).find()
         && (TEST_NAME.matcher(name).find() || TEST_METHOD.matcher(source).find())
         && (soak
