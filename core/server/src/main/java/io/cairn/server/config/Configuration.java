@@ -109,7 +109,7 @@ public final class Configuration implements Settings {
     for (Option option : table.all()) {
       String value =
           flags.getOrDefault(option.name(), environment.getOrDefault(option.variable(), ""));
-      if (!value.isEmpty() && !value.equals(option.defaultValue())) {
+      if (Protection.isOn(value) && !value.equals(option.defaultValue())) {
         protection.checkOverridden(option.name());
       }
     }

@@ -36,6 +36,8 @@ final class Protection {
       Pattern.compile(
           ".*_(SERVICE_(HOST|PORT.*)|PORT(_\\d+_.*)?)|ETCD_((PEER|CLIENT)_)?(CA|CA_?CERT|CERT|KEY)_?FILE");
 
+  private static final String CORRECT = "correct its name or its place, or remove it";
+
   private final OptionTable table;
   private final Map<String, String> given;
 
@@ -57,9 +59,9 @@ final class Protection {
   void check(String name, String what) {
     String meant = NearestName.of(name, table.all().stream().map(Option::name).toList());
     if (MEANS_ARCHIVE_KEY.matcher(name).matches()) {
-      require(ARCHIVE_KEY, what);
+      require(ARCHIVE_KEY, what, CORRECT);
     } else if (meant != null && isProtecting(meant)) {
-      require(meant, what);
+      require(meant, what, CORRECT);
     }
   }
 
@@ -73,7 +75,7 @@ final class Protection {
             .map(section -> section.options().stream().map(Option::name).noneMatch(this::isSet))
             .orElseGet(() -> option.equals(ARCHIVE_KEY) || isProtecting(option));
     if (isNeeded) {
-      require(option, "with --config-file, the flag or variable");
+      require(option, "with --config-file, the flag or variable", "set that option in the file");
     }
   }
 
@@ -83,17 +85,22 @@ final class Protection {
         || table.sections().stream().anyMatch(section -> section.isProtecting(option));
   }
 
+  /** Whether a value asks for anything. */
+  static boolean isOn(String value) {
+    return !value.matches("(?i)|0|f|false");
+  }
+
   private boolean isSet(String option) {
-    return !given.getOrDefault(option, "").isEmpty();
+    return isOn(given.getOrDefault(option, ""));
   }
 
   /** Refuses to run without an option that {@code what} was meant to set. */
-  private void require(String option, String what) {
+  private void require(String option, String what, String remedy) {
     boolean isNeedless = option.equals(ARCHIVE_KEY) && !isSet(ArchiveSettings.URL.name());
     if (!isSet(option) && !isNeedless) {
       throw ConfigException.invalid(
-          "%s has no effect, so the member would run without '%s'; correct or remove it"
-              .formatted(what, option));
+          "%s has no effect, so the member would run without '%s'; %s"
+              .formatted(what, option, remedy));
     }
   }
 }

@@ -68,12 +68,14 @@ final class ProtectionTest {
     Map<String, String> environment = Map.of(variable, "true");
 
     assertThatThrownBy(() -> readFile("", environment)).hasMessageContaining("'" + option + "'");
+    assertThatThrownBy(() -> readFile(option + ": false", environment))
+        .hasMessageContaining("'" + option + "'");
     assertThat(readFile(option + ": true", environment).isGiven(option)).isTrue();
   }
 
   @Test
   void variableWithItsDefaultMayStandBesideAFile() throws IOException {
-    Map<String, String> environment = Map.of("ETCD_CLIENT_CERT_AUTH", "false", "ETCD_NAME", "a");
+    Map<String, String> environment = Map.of("ETCD_CLIENT_CERT_AUTH", "0", "ETCD_NAME", "a");
 
     assertThat(readFile("", environment).isGiven("name")).isFalse();
   }
