@@ -116,7 +116,7 @@ final class ContainerIT {
     assertThat(run(image.service(volume, "/bitnami/etcd", variables)).lines())
         .singleElement()
         .asString()
-        .contains("--root-password", "UTF-8");
+        .contains("ETCD_ROOT_PASSWORD", "UTF-8");
     variables.set(0, "ETCD_ROOT_PASSWORD=" + PASSWORD);
     variables.add("ETCD_WAL_DIR=/bitnami/etcd/bücher");
     List<String> health =
