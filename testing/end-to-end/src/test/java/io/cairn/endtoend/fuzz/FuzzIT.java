@@ -77,12 +77,12 @@ final class FuzzIT {
                 "api-http", "apihttp.json.JsonFuzzTarget", 20_000, "com.google.gson.stream.*"),
             new Target("network-grpc", "networkgrpc.PeerFrameFuzzTarget", 30_000, ""),
             new Target("consensus-raft", "consensusraft.wire.RaftMessageFuzzTarget", 30_000, ""),
-            new Target("kernel", "kernel.command.CommandFuzzTarget", 30_000, ""),
-            new Target("restore", "restore.BackupFuzzTarget", 1_500, ""),
+            new Target("core/kernel", "kernel.command.CommandFuzzTarget", 30_000, ""),
+            new Target("core/restore", "restore.BackupFuzzTarget", 1_500, ""),
             new Target("tls", "tls.ChainFuzzTarget", 2_500, ""),
-            new Target("server", "distribution.config.FlagFuzzTarget", 3_000, ""),
+            new Target("core/server", "server.config.FlagFuzzTarget", 3_000, ""),
             new Target(
-                "server", "distribution.config.ConfigFileFuzzTarget", 2_000, "org.snakeyaml.**"))
+                "core/server", "server.config.ConfigFileFuzzTarget", 2_000, "org.snakeyaml.**"))
         .filter(target -> target.toString().contains(System.getProperty("cairn.fuzz.only", "")));
   }
 
@@ -149,7 +149,8 @@ final class FuzzIT {
   private static List<String> command(Target target) {
     // Other modules' tests use the fixtures of the kernel.
     String classPath =
-        String.join(File.pathSeparator, CLASS_PATH, testsOf(target.module()), testsOf("kernel"));
+        String.join(
+            File.pathSeparator, CLASS_PATH, testsOf(target.module()), testsOf("core/kernel"));
     String instrumented = "io.cairn.**" + (target.guides().isEmpty() ? "" : ":" + target.guides());
     List<String> command =
         new ArrayList<>(
