@@ -1,8 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.member;
 
+import java.util.List;
+
 /** The options that decide how a member starts and repairs itself. */
-public record MemberSettings(InitialCluster cluster, Log log, Start start, Upkeep upkeep) {
+public record MemberSettings(
+    InitialCluster cluster, Log log, Start start, Upkeep upkeep, List<OtherDirectory> others) {
+  public MemberSettings(InitialCluster cluster, Log log, Start start, Upkeep upkeep) {
+    this(cluster, log, start, upkeep, List.of());
+  }
+
+  /**
+   * A data directory that the operator may have meant. A setting that is ignored, is misspelled or
+   * has a comment names it.
+   *
+   * @param setting names that setting and its fault, as the subject of a sentence
+   */
+  public record OtherDirectory(String setting, String path) {}
+
   /**
    * The timing and limits of consensus. {@link io.cairn.spi.consensus.ConsensusOptions} describes
    * them.

@@ -19,22 +19,22 @@ import java.util.function.Consumer;
  * @param descriptions the responses, by URL
  * @param failures the error for each URL that gave no valid response
  */
-record Survey(Map<String, ClusterDescription> descriptions, Map<String, String> failures) {
+public record Survey(Map<String, ClusterDescription> descriptions, Map<String, String> failures) {
   /** The timeout of a request, including the time to connect and complete the TLS handshake. */
-  static long timeoutNanos(long electionNanos) {
+  public static long timeoutNanos(long electionNanos) {
     return 2 * electionNanos + TimeUnit.SECONDS.toNanos(1);
   }
 
   /**
    * Requests the cluster description from all URLs concurrently. The returned future never fails.
    */
-  static CompletableFuture<Survey> of(
+  public static CompletableFuture<Survey> of(
       PeerNetwork network, Collection<String> urls, long timeoutNanos) {
     return of(network, urls, timeoutNanos, _ -> {});
   }
 
   /** Also passes each response to {@code observer}, as soon as it arrives. */
-  static CompletableFuture<Survey> of(
+  public static CompletableFuture<Survey> of(
       PeerNetwork network,
       Collection<String> urls,
       long timeoutNanos,
@@ -92,7 +92,7 @@ record Survey(Map<String, ClusterDescription> descriptions, Map<String, String> 
   /**
    * Returns the responses from members that already know their cluster's membership, keyed by URL.
    */
-  Map<String, ClusterDescription> running() {
+  public Map<String, ClusterDescription> running() {
     Map<String, ClusterDescription> running = new TreeMap<>(descriptions);
     running.values().removeIf(description -> description.membership().members().isEmpty());
     return running;
