@@ -12,6 +12,7 @@ import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.plugin.PluginRegistry;
+import io.cairn.spi.plugin.Protection;
 import io.cairn.spi.plugin.Settings;
 import java.util.List;
 import java.util.Optional;
@@ -47,10 +48,11 @@ public final class HttpPlugin implements ExtensionPlugin {
             "",
             "Origins whose web pages may use the store, besides the members' own."),
         Option.of(
-            "host-whitelist",
-            WORDS,
-            "",
-            "Host names that HTTP requests without TLS may use, besides the members' own."));
+                "host-whitelist",
+                WORDS,
+                "",
+                "Host names that HTTP requests without TLS may use, besides the members' own.")
+            .protecting(Protection.STRICT.allowingEmpty()));
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.cairn.spi.archive.ObjectStore;
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.plugin.Protection;
 import io.cairn.spi.plugin.Settings;
 import io.cairn.spi.tls.TlsProvider;
 import java.net.URI;
@@ -24,6 +25,7 @@ public final class S3ArchivePlugin implements ArchivePlugin {
   static final String CA_FILE = "archive-s3-ca-file";
   static final String SSE = "archive-s3-sse";
   static final String KMS_KEY = "archive-s3-sse-kms-key-id";
+  private static final Protection OF_ARCHIVE = Protection.STRICT.onlyWith("archive-url");
 
   /** Called by distributions and by the service loader. */
   public S3ArchivePlugin() {}
@@ -40,7 +42,8 @@ public final class S3ArchivePlugin implements ArchivePlugin {
   @Override
   public List<Option> options() {
     return List.of(
-        Option.text(ENDPOINT, "URL of an S3-compatible server; by default, Amazon S3."),
+        Option.text(ENDPOINT, "URL of an S3-compatible server; by default, Amazon S3.")
+            .protecting(OF_ARCHIVE),
         Option.text(REGION, "Region of the bucket; by default, that of the AWS environment."),
         Option.of(
             ADDRESSING,
@@ -49,9 +52,11 @@ public final class S3ArchivePlugin implements ArchivePlugin {
             "S3 addressing style: path, virtual-host or auto."),
         Option.text(
             CREDENTIALS_FILE, "AWS credentials file; by default, the AWS credential chain."),
-        Option.text(CA_FILE, "PEM file of the CAs of the server; by default, the system's CAs."),
-        Option.text(SSE, "Server-side encryption to request: AES256, aws:kms or aws:kms:dsse."),
-        Option.text(KMS_KEY, "KMS key for server-side encryption."));
+        Option.text(CA_FILE, "PEM file of the CAs of the server; by default, the system's CAs.")
+            .protecting(OF_ARCHIVE),
+        Option.text(SSE, "Server-side encryption to request: AES256, aws:kms or aws:kms:dsse.")
+            .protecting(OF_ARCHIVE),
+        Option.text(KMS_KEY, "KMS key for server-side encryption.").protecting(OF_ARCHIVE));
   }
 
   @Override

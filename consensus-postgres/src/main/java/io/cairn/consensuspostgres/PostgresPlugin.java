@@ -19,6 +19,7 @@ import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.plugin.Protection;
 import io.cairn.spi.plugin.Settings;
 import io.cairn.spi.tls.TlsProvider;
 import java.io.IOException;
@@ -53,7 +54,8 @@ public final class PostgresPlugin implements SeedableLogPlugin {
                 "The database that stores the log, as"
                     + " postgresql://user@host:port,host:port/database.")
             .asSecret(),
-        Option.of(SCHEMA, Option.Type.TEXT, "cairn", "The schema of this store in the database."),
+        Option.of(SCHEMA, Option.Type.TEXT, "cairn", "The schema of this store in the database.")
+            .protecting(Protection.STRICT.onlyWith(URL)),
         Option.text(
             PASSWORD_FILE, "A file with the database password; otherwise PGPASSWORD applies."),
         Option.flag(

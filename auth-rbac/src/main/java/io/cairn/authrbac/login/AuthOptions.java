@@ -6,6 +6,7 @@ import static io.cairn.spi.plugin.Option.Type.TEXT;
 import io.cairn.authrbac.login.IssuerOptions.Claim;
 import io.cairn.authrbac.login.LoginOptions.TokenKind;
 import io.cairn.spi.plugin.Option;
+import io.cairn.spi.plugin.Protection;
 import io.cairn.spi.plugin.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,15 +43,18 @@ public final class AuthOptions {
             "Kind of tokens: 'simple', or 'jwt,sign-method=...,...'."),
         Option.number("bcrypt-cost", COST_DEFAULT, "Cost of hashing a password, 4 to 31."),
         Option.number("auth-token-ttl", 300, "Seconds for which an idle token is valid."),
-        Option.text(ISSUER, "OpenID Connect issuer whose tokens are accepted."),
+        Option.text(ISSUER, "OpenID Connect issuer whose tokens are accepted.")
+            .protecting(Protection.STRICT.asLogin().alsoCalled("oidc-issuer", "oidc-url")),
         Option.text("oidc-client-id", "Audience that the issuer's tokens must name."),
         Option.text(
             "oidc-keys", "URL or file of the issuer's keys, if it has no discovery document."),
-        Option.text("oidc-ca-file", "CAs that sign the issuer's certificate."),
+        Option.text("oidc-ca-file", "CAs that sign the issuer's certificate.")
+            .protecting(Protection.STRICT.onlyWith(ISSUER)),
         Option.of("oidc-username-claim", TEXT, "sub", "Claim that names the user."),
         Option.of("oidc-username-prefix", TEXT, "oidc:", "Prefix added to the user's name."),
         Option.text("oidc-roles-claim", "Claim that names the user's roles."),
-        Option.text("oidc-roles-prefix", "Prefix added to the name of each role."));
+        Option.text("oidc-roles-prefix", "Prefix added to the name of each role.")
+            .protecting(Protection.STRICT.allowingEmpty()));
   }
 
   /**

@@ -16,9 +16,18 @@ import java.util.Optional;
  * @param artifact its Maven artifact in the group {@code io.cairn}
  * @param module the class of its Dagger module
  * @param options the names of its options
+ * @param protecting those of its options that protect data
  */
 public record StandardPlugin(
-    String name, Kind kind, String artifact, String module, List<String> options) {
+    String name,
+    Kind kind,
+    String artifact,
+    String module,
+    List<String> options,
+    List<String> protecting) {
+  /** Follows the name of a protecting option in the catalogue. */
+  public static final String PROTECTING = "!";
+
   /** A test of the default distribution generates this resource, with one line for each plugin. */
   private static final String CATALOGUE = "standard-plugins.txt";
 
@@ -57,11 +66,20 @@ public record StandardPlugin(
 
   private static StandardPlugin parse(String line) {
     List<String> words = List.of(line.split(" ", -1));
+    List<String> options = words.subList(4, words.size());
     return new StandardPlugin(
         words.get(0),
         Kind.valueOf(words.get(1)),
         words.get(2),
         words.get(3),
-        words.subList(4, words.size()));
+        options.stream().map(StandardPlugin::withoutMark).toList(),
+        options.stream()
+            .filter(option -> option.endsWith(PROTECTING))
+            .map(StandardPlugin::withoutMark)
+            .toList());
+  }
+
+  private static String withoutMark(String option) {
+    return option.replace(PROTECTING, "");
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.backendmemory.MemoryBackend;
+import io.cairn.distribution.config.ConfigException;
 import io.cairn.server.config.Configuration;
 import io.cairn.server.plugins.Choice;
 import io.cairn.server.plugins.DropIns;
@@ -91,6 +92,53 @@ final class DropInsTest {
         .doesNotContain("green");
     assertThat(read().withoutSecrets(List.of("-clay-glaze", "blue", "--clay-glaze=blue")))
         .containsExactly("-clay-glaze", "***", "--clay-glaze=***");
+  }
+
+  @Test
+  void protectingOptionIsAppliedOrStopsTheStart() throws Exception {
+    plugin("clay", VERSION, option("clay-key-file").replace("asSecret", "protecting"));
+    Path file = temporary.resolve("cairn.yml");
+    String directory = "plugins-dir: " + temporary.resolve("plugins") + "\n";
+    List<String> withFile = List.of("--config-file=" + file);
+    List<String> withoutFile = List.of("--plugins-dir=" + temporary.resolve("plugins"));
+
+    assertThat(read("--clay-key-file=k").text("clay-key-file")).isEqualTo("k");
+    assertLost(withoutFile, Map.of("ETCD_CLAY_KEYFILE", "k"));
+    assertLost(withoutFile, Map.of("ETCD_CLAY_KEY_FILE", ""));
+    assertLost(withoutFile, Map.of("ETCD_CLAY_KEY_FILE", "k # new"));
+    assertThatThrownBy(() -> read("--clay-key-file=k", "--clay-key-file="))
+        .hasMessageContaining("'clay-key-file'");
+    for (String keys :
+        List.of(
+            "clay-key-flie: k", "clay: {key-file: k}", "clay-key-file:", "---\nclay-key-file: k")) {
+      Files.writeString(file, directory + keys);
+      assertLost(withFile, Map.of());
+    }
+    Files.writeString(file, directory);
+    assertLost(withFile, Map.of("ETCD_CLAY_KEY_FILE", "k"));
+  }
+
+  private static void assertLost(List<String> flags, Map<String, String> environment) {
+    assertThatThrownBy(() -> configure(flags, environment))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageFindingMatch("'clay-key-file'|ETCD_CLAY_KEY_FILE");
+  }
+
+  @Test
+  void protectionThatDependsOnAnUnknownOptionIsRefused() throws Exception {
+    String protecting = "protecting(io.cairn.spi.plugin.Protection.STRICT.onlyWith(\"kiln\"))";
+    plugin("clay", VERSION, option("clay-key-file").replace("asSecret()", protecting));
+
+    assertRefused("'kiln', which does not exist");
+  }
+
+  @Test
+  void protectionOfAnAbsentPluginIsRefused() {
+    assertThatThrownBy(() -> configure(List.of(), Map.of("ETCD_OIDC_ISSUER_URL", "https://a.test")))
+        .hasMessageContainingAll("ETCD_OIDC_ISSUER_URL", "plugin 'rbac'");
+    assertThat(
+            configure(List.of(), Map.of("ETCD_CERT_FILE", "", "ETCD_AUTO_TLS", "false")).notices())
+        .hasSize(2);
   }
 
   @Test

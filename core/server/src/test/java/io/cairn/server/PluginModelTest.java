@@ -206,7 +206,7 @@ final class PluginModelTest {
             data.resolve("cairn.yml"), "client-transport-security:\n  client-cert-auth: true");
 
     assertThatThrownBy(() -> start(smallest(), "--config-file=" + file))
-        .hasMessageContaining("requires a TLS plugin");
+        .hasMessageContaining("needs the plugin 'tls'");
     assertThatThrownBy(() -> start(smallest(), "--listen-client-urls=https://127.0.0.1:0"))
         .hasMessageContaining("built without TLS");
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dagger.Component;
 import io.cairn.distribution.Distribution;
+import io.cairn.operations.StandardPlugin;
 import io.cairn.server.plugins.Plugins;
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.Plugin;
@@ -12,6 +13,7 @@ import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -75,7 +77,11 @@ final class StandardDistributionTest {
                 plugin.descriptor().kind().name(),
                 directory.replaceFirst("^(cairn-)?", "cairn-"),
                 module.getName()),
-            plugin.options().stream().map(Option::name).sorted())
+            plugin.options().stream()
+                .sorted(Comparator.comparing(Option::name))
+                .map(option ->
+                    option.name()
+                        + (option.protection().isPresent() ? StandardPlugin.PROTECTING : "")))
         .collect(Collectors.joining(" "));
   }
 

@@ -20,7 +20,9 @@ public final class HtpasswdLogin implements LoginPlugin {
 
   @Override
   public List<Option> options() {
-    return List.of(Option.text("htpasswd-file", "File with lines of NAME:BCRYPT-HASH:ROLE,ROLE."));
+    return List.of(
+        Option.text("htpasswd-file", "File with lines of NAME:BCRYPT-HASH:ROLE,ROLE.")
+            .protecting());
   }
 
   @Override

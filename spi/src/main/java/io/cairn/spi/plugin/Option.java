@@ -2,6 +2,7 @@
 package io.cairn.spi.plugin;
 
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -14,6 +15,7 @@ import java.util.regex.Pattern;
  * @param help one line for the operator
  * @param secret whether the value must not appear in the log
  * @param ignoredBecause why the option is accepted but has no effect; empty if it has an effect
+ * @param protection present if data is less protected without this option (P10)
  */
 public record Option(
     String name,
@@ -21,7 +23,8 @@ public record Option(
     String defaultValue,
     String help,
     boolean secret,
-    String ignoredBecause) {
+    String ignoredBecause,
+    Optional<Protection> protection) {
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]*");
 
   /** The type of an option's value. */
@@ -52,6 +55,17 @@ public record Option(
     }
   }
 
+  /** Creates an option that does not protect. */
+  public Option(
+      String name,
+      Type type,
+      String defaultValue,
+      String help,
+      boolean secret,
+      String ignoredBecause) {
+    this(name, type, defaultValue, help, secret, ignoredBecause, Optional.empty());
+  }
+
   /** Creates an ordinary option, which is neither ignored nor secret. */
   public static Option of(String name, Type type, String defaultValue, String help) {
     return new Option(name, type, defaultValue, help, false, "");
@@ -74,7 +88,20 @@ public record Option(
 
   /** Returns a copy of this option whose value is hidden in the log. */
   public Option asSecret() {
-    return new Option(name, type, defaultValue, help, true, ignoredBecause);
+    return new Option(name, type, defaultValue, help, true, ignoredBecause, protection);
+  }
+
+  /**
+   * Returns a copy of this option that protects data. The server does not start if a setting of it
+   * is misspelled, empty or overridden (P10).
+   */
+  public Option protecting() {
+    return protecting(Protection.STRICT);
+  }
+
+  /** Like {@link #protecting()}, with other names or exceptions. */
+  public Option protecting(Protection rules) {
+    return new Option(name, type, defaultValue, help, secret, ignoredBecause, Optional.of(rules));
   }
 
   /**
@@ -82,7 +109,7 @@ public record Option(
    * reason} if the option is set.
    */
   public Option ignored(String reason) {
-    return new Option(name, type, defaultValue, help, secret, reason);
+    return new Option(name, type, defaultValue, help, secret, reason, protection);
   }
 
   /** The environment variable that sets this option. */

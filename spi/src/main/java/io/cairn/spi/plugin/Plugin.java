@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * Provides a server component. A plugin is either built into a distribution or added by an operator
- * as a jar (P1-P9).
+ * as a jar (P1-P10).
  *
  * <p>A plugin implements the subinterface of its {@linkplain PluginDescriptor.Kind kind}. That
  * subinterface has the method that creates the component.

@@ -24,6 +24,9 @@
  *       create its part, it throws an unchecked exception with a message for the operator.
  *   <li>P9 If a part implements {@code MetricSource} or {@link HealthCheck}, the server publishes
  *       its metrics or its health from the moment that it is created.
+ *   <li>P10 A {@linkplain Option#protecting() protecting option} that the operator has set reaches
+ *       its plugin, or the server does not start. The plugin applies it, or refuses it in {@link
+ *       Plugin#check}.
  * </ul>
  */
 @NullMarked

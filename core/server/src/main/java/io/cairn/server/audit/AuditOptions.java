@@ -5,6 +5,7 @@ import io.cairn.server.option.Flag;
 import io.cairn.server.option.OptionSection;
 import io.cairn.server.option.Setting;
 import io.cairn.spi.plugin.Option;
+import io.cairn.spi.plugin.Protection;
 import io.cairn.spi.plugin.Settings;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
@@ -28,13 +29,26 @@ public record AuditOptions(
 
   private static final Flag<String> FILE =
       SECTION.protecting(
+          Protection.STRICT.alsoCalled(
+              "audit",
+              "audit-file",
+              "audit-path",
+              "audit-log-file",
+              "audit-log-path",
+              "audit-log-dir",
+              "audit-enabled",
+              "audit-log-enabled",
+              "enable-audit",
+              "enable-audit-log"),
           SECTION.text("audit-log", "", "File that records each administrative call and login."));
   private static final Flag<List<String>> WRITES =
       SECTION.protecting(
+          Protection.STRICT.alsoCalled("audit-writes").allowingEmpty(),
           SECTION.words(
               "audit-log-writes", "", "Prefixes whose writes are recorded; '*' for all."));
   private static final Flag<List<String>> READS =
       SECTION.protecting(
+          Protection.STRICT.alsoCalled("audit-reads").allowingEmpty(),
           SECTION.words("audit-log-reads", "", "Prefixes whose reads are recorded; '*' for all."));
   private static final Flag<Integer> MAX_SIZE =
       SECTION.count("audit-log-max-size", 100, "Megabytes at which the file is rotated.");

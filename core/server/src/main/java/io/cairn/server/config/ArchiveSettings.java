@@ -14,6 +14,7 @@ import io.cairn.spi.internal.SecretFile;
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.plugin.Protection;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -36,11 +37,29 @@ public final class ArchiveSettings {
               "Archive of all revisions: file:///directory or s3://bucket/prefix."));
   static final Flag<Optional<Path>> KEY_FILE =
       SECTION.protecting(
+          Protection.STRICT
+              .onlyWith(URL.name())
+              .alsoCalled(
+                  "ARCHIVE_KEY_FILE",
+                  "archive-key",
+                  "archive-keys",
+                  "archive-key-path",
+                  "archive-encrypt",
+                  "archive-encryption",
+                  "archive-encryption-key",
+                  "archive-encryption-key-file",
+                  "backup-key",
+                  "backup-key-file",
+                  "backup-encryption",
+                  "backup-encryption-key",
+                  "backup-encryption-key-file",
+                  "backup-encryption-secret"),
           SECTION.path(
               "archive-key-file",
               "File of encryption keys, one per line; the first is used for writing."));
   private static final Flag<Long> RETENTION =
       SECTION.protecting(
+          Protection.STRICT.onlyWith(URL.name()),
           SECTION.nanos(
               "archive-retention",
               "72h",

@@ -5,6 +5,7 @@ import io.cairn.distribution.config.ConfigException;
 import io.cairn.environment.FileFailure;
 import io.cairn.environment.TypedText;
 import io.cairn.server.config.Configuration.Notice;
+import io.cairn.server.config.Entry.Fate;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -18,9 +19,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiFunction;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.LoadSettingsBuilder;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
@@ -32,7 +32,6 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
-import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
 
 /**
@@ -40,23 +39,27 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
  * a key or add a YAML document. The last value of a repeated key wins, and only the first document
  * is read. Both cases cause a warning.
  *
- * @param entries what takes effect, as maps, lists and scalars
- * @param written every entry of every document, with a single key at each level
+ * @param items the keys at the top level of all documents, in their order
  */
-record ConfigDocument(Map<?, ?> entries, List<Map<?, ?>> written) {
-  static final ConfigDocument EMPTY = new ConfigDocument(Map.of(), List.of());
+record ConfigDocument(List<Item> items) {
+  static final ConfigDocument EMPTY = new ConfigDocument(List.of());
 
   private static final int BYTES_MAX = 1 << 20;
 
   /** Aliases of aliases expand exponentially when a value is converted to a string. */
   private static final int ALIASES_MAX = 20;
 
-  /** The top level, a section, and a section of that. */
-  private static final int LEVELS = 3;
+  /** The deepest key is {@code discovery-config.client.secure.cert}. */
+  private static final int LEVELS = 4;
 
-  /** A line with a key and a value. */
-  private static final Pattern ENTRY =
-      Pattern.compile("(?m)^[ \"']*+([\\w-]++)[\"']?: ++[\"']?([^\\s\"'#]++)");
+  /**
+   * A key of the file.
+   *
+   * @param key in lower case
+   * @param value a map, a list or a scalar
+   * @param inner the keys of a section, even those that are repeated
+   */
+  record Item(String key, @Nullable Object value, List<Item> inner, Fate fate) {}
 
   /**
    * Reads a configuration file.
@@ -64,25 +67,24 @@ record ConfigDocument(Map<?, ?> entries, List<Map<?, ?>> written) {
    * @throws ConfigException if the file cannot be read or parsed
    */
   static ConfigDocument load(Path path, List<Notice> notices) {
+    String file = "the configuration file '" + path + "'";
     return read(
         path,
-        "the configuration file '" + path + "'",
+        file,
         ALIASES_MAX,
-        (text, documents) -> {
+        documents -> {
           if (!documents.hasNext()) {
             return EMPTY;
           }
           Node first = documents.next();
-          warnOfRepeatedKeys(first, "", notices);
-          // This comes first, because the library removes repeated keys from what it constructs.
-          List<Map<?, ?>> written = new ArrayList<>(split(first, LEVELS));
-          Object content = construct(first).orElse(Map.of());
-          if (!(content instanceof Map<?, ?> entries)) {
-            throw ConfigException.invalid(
-                "the configuration file '" + path + "' is not a mapping of names to values");
+          List<Item> items = new ArrayList<>(items(first, LEVELS, Fate.APPLIED));
+          if (!(construct(first).orElse(Map.of()) instanceof Map)) {
+            throw ConfigException.invalid(file + " is not a mapping of names to values");
           }
-          int end = text.offsetByCodePoints(0, first.getEndMark().orElseThrow().getIndex());
-          if (addRest(documents, text.substring(end), written)) {
+          warnOfRepeatedKeys(items, "", notices);
+          documents.forEachRemaining(
+              later -> items.addAll(items(later, LEVELS, Fate.LATER_DOCUMENT)));
+          if (items.stream().anyMatch(item -> item.fate() == Fate.LATER_DOCUMENT)) {
             notices.add(
                 new Notice(
                     true,
@@ -91,22 +93,21 @@ record ConfigDocument(Map<?, ?> entries, List<Map<?, ?>> written) {
                     "path",
                     path.toString()));
           }
-          return new ConfigDocument(entries, written);
+          return new ConfigDocument(items);
         });
   }
 
   /**
-   * Passes the text of a YAML file and its documents to {@code reader}.
+   * Passes the documents of a YAML file to {@code reader}.
    *
    * @param file how messages refer to the file
    * @param aliasesMax how many aliases of lists and mappings the file may have
    */
-  static <T> T read(
-      Path path, String file, int aliasesMax, BiFunction<String, Iterator<Node>, T> reader) {
+  static <T> T read(Path path, String file, int aliasesMax, Function<Iterator<Node>, T> reader) {
     String text = ConfigText.withoutTabs(text(path, file));
     LoadSettings settings = settings().setMaxAliasesForCollections(aliasesMax).build();
     try {
-      return reader.apply(text, new Compose(settings).composeAllFromString(text).iterator());
+      return reader.apply(new Compose(settings).composeAllFromString(text).iterator());
     } catch (YamlEngineException e) {
       throw ConfigException.invalid(file + " is not valid YAML" + describe(e, text));
     } catch (StackOverflowError e) {
@@ -163,73 +164,38 @@ record ConfigDocument(Map<?, ?> entries, List<Map<?, ?>> written) {
     return "line " + (mark.getLine() + 1) + ", column " + (mark.getColumn() + 1);
   }
 
-  /**
-   * Adds the entries of the remaining documents, and returns whether any of them has content. An
-   * invalid document is searched for lines that look like entries.
-   */
-  private static boolean addRest(Iterator<Node> documents, String text, List<Map<?, ?>> written) {
-    boolean hasContent = false;
-    try {
-      while (documents.hasNext()) {
-        Node document = documents.next();
-        hasContent |= !(document instanceof ScalarNode scalar && scalar.getValue().isEmpty());
-        written.addAll(split(document, LEVELS));
-      }
-      return hasContent;
-    } catch (YamlEngineException e) {
-      ENTRY
-          .matcher(text)
-          .results()
-          .forEach(line -> written.add(Map.of(line.group(1), line.group(2))));
-      return true;
+  private static List<Item> items(Node node, int levels, Fate fate) {
+    if (levels == 0 || !(node instanceof MappingNode mapping)) {
+      return List.of();
     }
-  }
-
-  /** Returns one map for each value of a mapping, even if its key is repeated. */
-  private static List<Map<?, ?>> split(Node node, int levels) {
-    List<Map<?, ?>> entries = new ArrayList<>();
-    if (node instanceof MappingNode mapping) {
-      for (NodeTuple entry : mapping.getValue()) {
-        if (entry.getKeyNode() instanceof ScalarNode key) {
-          Node value = entry.getValueNode();
-          Stream<?> values =
-              value instanceof MappingNode && levels > 1
-                  ? split(value, levels - 1).stream()
-                  : construct(value).stream();
-          values.forEach(each -> entries.add(Map.of(key.getValue(), each)));
-        }
-      }
+    List<Item> items = new ArrayList<>();
+    Set<String> later = new HashSet<>();
+    for (NodeTuple entry : List.copyOf(mapping.getValue()).reversed()) {
+      String key =
+          String.valueOf(construct(entry.getKeyNode()).orElse("")).toLowerCase(Locale.ROOT);
+      Fate own = later.add(key) || fate != Fate.APPLIED ? fate : Fate.REPLACED;
+      // This comes first, because the library removes repeated keys from what it constructs.
+      List<Item> inner = items(entry.getValueNode(), levels - 1, own);
+      items.add(new Item(key, construct(entry.getValueNode()).orElse(null), inner, own));
     }
-    return entries;
+    return items.reversed();
   }
 
   private static Optional<Object> construct(Node node) {
     return Optional.ofNullable(new FiniteConstructor().constructSingleDocument(Optional.of(node)));
   }
 
-  /**
-   * Warns of keys that are repeated at the top level or within a section. For the top level, pass
-   * an empty {@code section}.
-   */
-  private static void warnOfRepeatedKeys(Node node, String section, List<Notice> notices) {
-    if (!(node instanceof MappingNode mapping)) {
-      return;
-    }
-    Set<String> seen = new HashSet<>();
-    for (NodeTuple entry : mapping.getValue()) {
-      if (entry.getKeyNode() instanceof ScalarNode key) {
-        String name = key.getValue().toLowerCase(Locale.ROOT);
-        if (!seen.add(name)) {
-          notices.add(
-              new Notice(
-                  true,
-                  "key is repeated in the configuration file; only its last value is used",
-                  "key",
-                  TypedText.name(section + name)));
-        }
-        if (section.isEmpty()) {
-          warnOfRepeatedKeys(entry.getValueNode(), name + ".", notices);
-        }
+  private static void warnOfRepeatedKeys(List<Item> items, String section, List<Notice> notices) {
+    for (Item item : items) {
+      if (item.fate() == Fate.REPLACED) {
+        notices.add(
+            new Notice(
+                true,
+                "key is repeated in the configuration file; only its last value is used",
+                "key",
+                TypedText.name(section + item.key())));
+      } else {
+        warnOfRepeatedKeys(item.inner(), section + item.key() + ".", notices);
       }
     }
   }

@@ -6,19 +6,20 @@ import static java.util.Objects.requireNonNull;
 
 import io.cairn.distribution.config.ConfigException;
 import io.cairn.environment.TypedText;
+import io.cairn.server.config.ConfigDocument.Item;
 import io.cairn.server.config.Configuration.Notice;
+import io.cairn.server.config.Entry.Fate;
 import io.cairn.server.discovery.DiscoveryOptions;
 import io.cairn.spi.plugin.Option;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,9 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Keys are the names of options, without regard to case; a null value keeps the default, and a
  * duration without a unit is in nanoseconds. Unknown keys are ignored with a warning, because a
- * member must be able to start with the file of another release. However, a key that resembles a
- * security setting is refused, because a mistyped {@code cert-file} must not leave the member
- * unprotected.
+ * member must be able to start with the file of another release. They become entries too, so that
+ * {@link ProtectionCheck} sees them.
  */
 final class ConfigFile {
   /** Options that cannot be set in a file. */
@@ -43,19 +43,18 @@ final class ConfigFile {
           "discovery-fallback",
           "v2-deprecation");
 
-  /** For each security section of the file, maps the section's keys to option names. */
-  private static final Map<String, Map<String, String>> SECURITY =
-      Map.of(
-          "client-transport-security", SecurityOptions.CLIENT_KEYS,
-          "peer-transport-security", SecurityOptions.PEER_KEYS);
-
-  /** The file's non-security sections. Each section has a map from its keys to option names. */
+  /** For each section of the file, maps the section's keys to option names. */
   private static final Map<String, Map<String, String>> SECTIONS =
-      Map.of(
-          "socket-options",
-          Map.of("reuse-port", "socket-reuse-port", "reuse-address", "socket-reuse-address"),
-          "discovery-config",
-          DiscoveryOptions.KEYS);
+      new TreeMap<>(
+          Map.of(
+              "client-transport-security",
+              SecurityOptions.CLIENT_KEYS,
+              "peer-transport-security",
+              SecurityOptions.PEER_KEYS,
+              "socket-options",
+              Map.of("reuse-port", "socket-reuse-port", "reuse-address", "socket-reuse-address"),
+              "discovery-config",
+              DiscoveryOptions.KEYS));
 
   /**
    * This key is meant to disable the check that a client's certificate matches its address. Neither
@@ -63,11 +62,6 @@ final class ConfigFile {
    */
   private static final String ANY_CLIENT_ADDRESS =
       "client-transport-security.skip-client-san-verification";
-
-  /**
-   * Options that etcd supported before version 3.4. They still appear in old configuration files.
-   */
-  private static final Set<String> RETIRED = Set.of("ca-file", "peer-ca-file");
 
   private static final String UNKNOWN = "unknown key in the configuration file has no effect";
 
@@ -82,50 +76,41 @@ final class ConfigFile {
   private final Path path;
   private final OptionTable table;
   private final List<Notice> notices;
-  private final ConfigErrors errors = new ConfigErrors();
-  private final Map<String, String> values = new LinkedHashMap<>();
-
-  /** The alternative key names that were found in the file's security sections. */
+  private final ConfigErrors errors;
+  private final List<Entry> entries = new ArrayList<>();
   private final List<Synonym> synonyms = new ArrayList<>();
 
-  /** The keys that have no effect. A key in a section has the form {@code section.key}. */
-  private final List<String> ignored = new ArrayList<>();
+  /** A key of a security section that sets an option under another name than etcd's. */
+  private record Synonym(String key, Option option, Item item) {}
 
-  /** The options whose keys have no value. */
-  private final Set<String> empty = new HashSet<>();
-
-  private record Synonym(String key, Option option, Object value) {}
-
-  private ConfigFile(Path path, OptionTable table, List<Notice> notices) {
-    this.table = table;
+  private ConfigFile(Path path, OptionTable table, List<Notice> notices, ConfigErrors errors) {
     this.path = path;
+    this.table = table;
     this.notices = notices;
+    this.errors = errors;
   }
 
   /**
-   * The options that the file sets.
+   * Returns an entry for each key of the file.
    *
    * @param notices receives a warning for each key that has no effect
-   * @throws ConfigException with all errors in the file
+   * @param errors receives the invalid values
    */
-  static Map<String, String> read(
-      Path path, ConfigDocument document, OptionTable table, List<Notice> notices) {
-    ConfigFile file = new ConfigFile(path, table, notices).takeAll(document.entries());
-    Protection protection = new Protection(table, file.values);
-    for (Map<?, ?> entry : document.written()) {
-      // Only the errors and warnings of the entries that take effect are reported.
-      new ConfigFile(path, table, new ArrayList<>())
-          .takeAll(entry)
-          .compare(protection, file.errors);
-    }
-    file.errors.check(() -> protection.checkEmpty(file.empty, notices));
-    file.errors.throwIfAny();
-    return file.values;
+  static List<Entry> read(
+      Path path,
+      ConfigDocument document,
+      OptionTable table,
+      List<Notice> notices,
+      ConfigErrors errors) {
+    ConfigFile file = new ConfigFile(path, table, notices, errors);
+    document.items().forEach(file::take);
+    file.synonyms.forEach(file::take);
+    return file.entries;
   }
 
   /** Returns the key that sets an option, after its section if it has one. */
   static String keyOf(String option) {
-    for (var section : SECURITY.entrySet()) {
+    for (var section : SECTIONS.entrySet()) {
       for (var key : section.getValue().entrySet()) {
         if (key.getValue().equals(option)) {
           return section.getKey() + "." + key.getKey();
@@ -135,189 +120,107 @@ final class ConfigFile {
     return option;
   }
 
-  private ConfigFile takeAll(Map<?, ?> entries) {
-    entries.forEach((key, value) -> errors.check(() -> take(name(key), value)));
-    synonyms.forEach(synonym -> errors.check(() -> take(synonym)));
-    return this;
-  }
-
-  /** Adds an error for each protection that these entries ask for in vain. */
-  private void compare(Protection protection, ConfigErrors lost) {
-    values.forEach((name, value) -> {
-      String problem =
-          "in the configuration file '%s', '%s' has no effect, because a key or section is repeated, or it is not in the first YAML document; set it once, in that document"
-              .formatted(path, name);
-      lost.check(() -> protection.checkValue(requireNonNull(table.find(name)), value, problem));
-    });
-    for (String key : ignored) {
-      String what = "the key '%s' in '%s'".formatted(TypedText.name(key), path);
-      // The section may be a part of the option's name, or only the wrong place.
-      for (String name : List.of(key, key.substring(key.lastIndexOf('.') + 1))) {
-        lost.check(() -> protection.checkName(name.replaceFirst("^etcd[-_]", ""), what));
-      }
-    }
-  }
-
   /**
    * Returns the value of a key, or null if the key is absent. This method can be used before all
    * options are known.
    */
   static @Nullable String peek(ConfigDocument document, String key) {
-    return document.entries().entrySet().stream()
-        .filter(entry -> name(entry.getKey()).equals(key) && entry.getValue() != null)
-        .map(entry -> scalar(entry.getValue()))
-        .reduce((_, last) -> last)
+    return document.items().stream()
+        .filter(item -> item.key().equals(key) && isApplied(item) && item.value() != null)
+        .map(item -> scalar(item.value()))
+        .findFirst()
         .orElse(null);
   }
 
-  private static String name(Object key) {
-    return String.valueOf(key).toLowerCase(Locale.ROOT);
+  private static boolean isApplied(Item item) {
+    return item.fate() == Fate.APPLIED;
   }
 
-  private void take(String key, @Nullable Object value) {
-    Map<String, String> security = SECURITY.get(key);
-    Map<String, String> section = security == null ? SECTIONS.get(key) : security;
-    if (value == null) {
-      empty.add(key);
-      if (InitialUsers.SECTION.has(key)) {
-        values.put(key, "");
-      }
-      return;
-    }
-    if (section != null) {
-      if (!(value instanceof Map<?, ?> entries)) {
-        throw ConfigException.invalid("invalid " + key);
-      }
-      entries.forEach((name, inner) -> errors.check(() -> takeIn(key, section, name(name), inner)));
-      return;
-    }
+  private void take(Item item) {
+    String key = item.key();
+    Map<String, String> section = SECTIONS.get(key);
     Option option = table.find(key);
-    if (option == null && SecurityOptions.contains(key)) {
-      withoutTls(key, value);
-    } else if (option == null) {
-      unknown(key);
-      ignoreWithin(key, value);
+    if (section != null) {
+      if (isApplied(item) && item.value() != null && !(item.value() instanceof Map)) {
+        errors.add(wrong("'" + key + "' must be a section with keys"));
+      }
+      item.inner().forEach(inner -> takeIn(key, section, inner.key(), inner));
     } else if (FLAGS_ONLY.contains(key)) {
-      ignored(key, "key in the configuration file has no effect; set it with a command-line flag");
+      warn(
+          key,
+          item,
+          "key in the configuration file has no effect; set it with a command-line flag");
+    } else if (option != null) {
+      put(key, option, item);
     } else {
-      put(option, value);
-    }
-  }
-
-  private void ignoreWithin(String section, @Nullable Object value) {
-    if (value instanceof Map<?, ?> entries) {
-      entries.forEach((key, inner) -> {
-        ignored.add(section + "." + name(key));
-        ignoreWithin(section + "." + name(key), inner);
-      });
-    }
-  }
-
-  private void takeIn(
-      String section, Map<String, String> names, String key, @Nullable Object value) {
-    String name = names.get(key);
-    Option option = name == null ? null : table.find(name);
-    if (value == null && name != null) {
-      empty.add(name);
-    }
-    if (value == null || (section + "." + key).equals(ANY_CLIENT_ADDRESS)) {
-      return;
-    }
-    if (name == null && value instanceof Map<?, ?> entries) {
-      entries.forEach((inner, each) ->
-          errors.check(() -> takeIn(section, names, key + "." + name(inner), each)));
-      return;
-    }
-    if (option != null) {
-      put(option, value);
-      return;
-    }
-    if (name != null) {
-      withoutTls(section + "." + key, value);
-      return;
-    }
-    if (SECURITY.containsKey(section)) {
-      Option intended = intendedBy(key, names);
-      if (intended != null) {
-        synonyms.add(new Synonym(section + "." + key, intended, value));
-        return;
-      }
       List<String> known =
-          Stream.concat(names.keySet().stream(), names.values().stream()).sorted().toList();
-      if (NearestName.of(key, known) != null) {
-        throw wrong(
-            "'%s' has no key '%s'%s".formatted(section, TypedText.name(key), meant(key, known)));
-      }
+          Stream.concat(table.all().stream().map(Option::name), SECTIONS.keySet().stream())
+              .toList();
+      String missing = table.missingPlugin(key);
+      warn(key, item, UNKNOWN + (missing.isEmpty() ? meant(key, known) : missing));
+      String near = NearestName.of(key, SECTIONS.keySet());
+      Map<String, String> names = near == null ? Map.of() : requireNonNull(SECTIONS.get(near));
+      ignore(key, key, names, item);
     }
-    ignored(section + "." + key, UNKNOWN + meant(key, names.keySet()));
+  }
+
+  private void takeIn(String section, Map<String, String> names, String key, Item item) {
+    String whole = section + "." + key;
+    Option option = table.find(names.getOrDefault(key, ""));
+    Option synonym = table.find(SecurityOptions.synonym(key, names));
+    if (option != null) {
+      put(whole, option, item);
+    } else if (!names.containsKey(key) && item.value() instanceof Map) {
+      item.inner().forEach(inner -> takeIn(section, names, key + "." + inner.key(), inner));
+    } else if (synonym != null && item.value() != null) {
+      synonyms.add(new Synonym(whole, synonym, item));
+    } else if (!whole.equals(ANY_CLIENT_ADDRESS)) {
+      String missing = table.missingPlugin(names.getOrDefault(key, ""));
+      warn(whole, item, UNKNOWN + (missing.isEmpty() ? meant(key, names.keySet()) : missing));
+      ignore(whole, key, names, item);
+    }
   }
 
   /**
-   * Guesses the intended option when a security section has an unknown key. Some guides put flag
-   * names or the retired {@code ca-file} in these sections, although etcd ignores such keys.
-   */
-  private @Nullable Option intendedBy(String key, Map<String, String> names) {
-    String flag = RETIRED.contains(key) ? key.replace("ca-file", "trusted-ca-file") : key;
-    String name = names.getOrDefault(flag, flag);
-    return SecurityOptions.contains(name) ? table.find(name) : null;
-  }
-
-  /**
-   * Sets an option from an alternative key. If the file also has the option's standard key, the
-   * standard key wins. The result then matches etcd, which ignores alternative keys.
+   * Sets an option from a synonym. If the file also has the option's standard key, the standard key
+   * wins. The result then matches etcd, which ignores synonyms.
    */
   private void take(Synonym synonym) {
     String name = synonym.option().name();
-    if (values.getOrDefault(name, "").isEmpty()) {
-      put(synonym.option(), synonym.value());
-      notices.add(
-          new Notice(
-              true,
-              "key in the configuration file is treated as --" + name + "; etcd ignores it",
-              "key",
-              synonym.key()));
+    Item item = synonym.item();
+    if (Entry.values(entries).getOrDefault(name, "").isEmpty()) {
+      String message =
+          "key in the configuration file is treated as --" + name + "; etcd ignores it";
+      warn(synonym.key(), item, message);
+      put(synonym.key(), synonym.option(), item);
     } else {
-      ignored(
-          synonym.key(), "key in the configuration file has no effect; another key sets --" + name);
+      String message = "key in the configuration file has no effect; another key sets --";
+      warn(synonym.key(), item, message + name);
+      String value = text(synonym.option(), item.value());
+      entries.add(new Entry(origin(synonym.key()), name, value, Fate.REPLACED));
     }
   }
 
   /**
-   * Handles a security setting on a server that has no TLS plugin. If the setting requires TLS, the
-   * configuration file is refused.
+   * Adds entries for an unknown key and for all keys below it.
+   *
+   * @param names the keys of the section that it is in, or whose name it resembles
    */
-  private void withoutTls(String key, Object value) {
-    if (!Set.of("", "false").contains(scalar(value)) && !key.equals("self-signed-cert-validity")) {
-      throw wrong("'" + key + "' requires a TLS plugin, which this distribution does not have");
+  private void ignore(String whole, String key, Map<String, String> names, Item item) {
+    String near = NearestName.of(key, names.keySet());
+    // The section may be a part of the option's name, or only the wrong place.
+    for (String name :
+        near == null ? List.of(whole, item.key()) : List.of(requireNonNull(names.get(near)))) {
+      entries.add(
+          Entry.unknown(origin(whole), name, item.value() == null ? "" : scalar(item.value())));
     }
+    item.inner().forEach(inner -> ignore(whole + "." + inner.key(), inner.key(), names, inner));
   }
 
-  private void unknown(String key) {
-    if (RETIRED.contains(key)) {
-      ignored(key, UNKNOWN + "; use 'trusted-ca-file' in a section on transport security");
-      return;
+  private void warn(String key, Item item, String message) {
+    if (isApplied(item) && item.value() != null) {
+      notices.add(new Notice(true, message, "key", TypedText.name(key)));
     }
-    List<String> known =
-        Stream.of(
-                table.all().stream().map(Option::name),
-                SECURITY.keySet().stream(),
-                SECTIONS.keySet().stream())
-            .flatMap(names -> names)
-            .sorted()
-            .toList();
-    String near = NearestName.of(key, known);
-    if (near != null && (SECURITY.containsKey(near) || SecurityOptions.contains(near))) {
-      throw wrong("unknown key '" + TypedText.name(key) + "'" + meant(key, known));
-    }
-    String missing = table.missingPlugin(key);
-    ignored(key, UNKNOWN + (missing.isEmpty() ? meant(key, known) : missing));
-  }
-
-  private void ignored(String key, String why) {
-    if (!RETIRED.contains(key)) {
-      ignored.add(key);
-    }
-    notices.add(new Notice(true, why, "key", TypedText.name(key)));
   }
 
   private static String meant(String key, Collection<String> known) {
@@ -325,27 +228,33 @@ final class ConfigFile {
     return near == null ? "" : "; did you mean '" + near + "'?";
   }
 
-  private void put(Option option, Object value) {
-    String text = text(option, value);
-    if (text.isEmpty()) {
-      empty.add(option.name());
-      if (UNSET_IF_EMPTY.contains(option.name())) {
-        return;
+  private String origin(String key) {
+    return "the key '%s' in '%s'".formatted(TypedText.name(key), path);
+  }
+
+  private void put(String key, Option option, Item item) {
+    String text = text(option, item.value());
+    if (!isApplied(item)) {
+      entries.add(new Entry(origin(key), option.name(), text, item.fate()));
+    } else if (item.value() == null || (text.isEmpty() && UNSET_IF_EMPTY.contains(option.name()))) {
+      entries.add(new Entry(origin(key), option.name(), "", Fate.UNSET));
+    } else if (!UTF_8.newEncoder().canEncode(text)) {
+      // An escape sequence can produce an unpaired surrogate, which is invalid in a file name.
+      errors.add(wrong("the value of '" + option.name() + "' is not valid Unicode"));
+    } else {
+      try {
+        String checked = FlagParser.check(option, text, "'" + option.name() + "'");
+        entries.add(new Entry(origin(key), option.name(), checked, Fate.APPLIED));
+      } catch (ConfigException e) {
+        errors.add(wrong(String.valueOf(e.getMessage())));
       }
-    }
-    // Reject unpaired surrogates. An escape sequence can produce one, but it would be invalid in a
-    // file name.
-    if (!UTF_8.newEncoder().canEncode(text)) {
-      throw wrong("the value of '" + option.name() + "' is not valid Unicode");
-    }
-    try {
-      values.put(option.name(), FlagParser.check(option, text, "'" + option.name() + "'"));
-    } catch (ConfigException e) {
-      throw wrong(String.valueOf(e.getMessage()));
     }
   }
 
-  private String text(Option option, Object value) {
+  private static String text(Option option, @Nullable Object value) {
+    if (value == null) {
+      return "";
+    }
     if (option.type() == Option.Type.WORDS && value instanceof Map<?, ?> pairs) {
       return pairs.entrySet().stream()
           .map(pair -> pair.getKey() + "=" + scalar(pair.getValue()))

@@ -4,15 +4,14 @@ package io.cairn.server.config;
 import io.cairn.distribution.config.ConfigException;
 import io.cairn.environment.GoDuration;
 import io.cairn.environment.OptionValues;
-import io.cairn.environment.TypedText;
 import io.cairn.server.option.OptionSection;
 import io.cairn.server.option.Setting;
 import io.cairn.server.plugins.DropIns;
 import io.cairn.server.plugins.Installed;
 import io.cairn.server.plugins.PluginException;
 import io.cairn.server.plugins.Plugins;
-import io.cairn.server.process.SystemdNotifier;
 import io.cairn.spi.plugin.Option;
+import io.cairn.spi.plugin.Protection;
 import io.cairn.spi.plugin.Settings;
 import io.cairn.spi.tls.ListenAddress;
 import java.nio.file.InvalidPathException;
@@ -26,7 +25,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -39,13 +37,19 @@ public final class Configuration implements Settings {
   private static final String FILE = MemberOptions.CONFIG_FILE.name();
 
   private final OptionTable table;
+  private final List<Entry> entries;
   private final Map<String, String> given;
   private final List<Notice> notices;
   private final boolean fromFile;
 
   private Configuration(
-      OptionTable table, Map<String, String> given, List<Notice> notices, boolean fromFile) {
+      OptionTable table,
+      List<Entry> entries,
+      Map<String, String> given,
+      List<Notice> notices,
+      boolean fromFile) {
     this.table = table;
+    this.entries = entries;
     this.given = given;
     this.notices = notices;
     this.fromFile = fromFile;
@@ -91,47 +95,34 @@ public final class Configuration implements Settings {
             ? peek(arguments, environment, DropIns.OPTION)
             : ConfigFile.peek(document, DropIns.OPTION);
     OptionTable table = table(directory, plugins);
-    Map<String, String> flags = FlagParser.parse(arguments, table);
-    if (flags.containsKey("version") || file.isEmpty()) {
-      Map<String, String> values = merge(table, flags, environment, notices);
-      if (!namesVersionFlag(arguments)) {
-        checkUnknownVariables(table, values, environment, notices);
-        Set<String> empty =
-            table.all().stream()
-                .filter(option -> "".equals(outsideFile(option, flags, environment)))
-                .map(Option::name)
-                .collect(Collectors.toSet());
-        new Protection(table, values).checkEmpty(empty, notices);
-      }
-      return new Configuration(table, values, notices, false);
-    }
-    notices.add(
-        new Notice(
-            false,
-            "loaded server configuration, other configuration command line flags and environment"
-                + " variables will be ignored if provided",
-            "path",
-            file));
-    Map<String, String> values = ConfigFile.read(Path.of(file), document, table, notices);
-    Protection protection = new Protection(table, values);
+    List<Entry> flags = FlagParser.parse(arguments, table);
+    Set<String> flagged = Entry.values(flags).keySet();
+    boolean fromFile = !file.isEmpty() && !flagged.contains(MemberOptions.VERSION.name());
+    Variables variables = new Variables(environment, table, notices);
     ConfigErrors errors = new ConfigErrors();
-    for (Option option : table.all()) {
-      String value = Objects.requireNonNullElse(outsideFile(option, flags, environment), "");
-      String problem =
-          "with --config-file, %s has no effect; set '%s' in the file instead, or remove it"
-              .formatted(
-                  flags.containsKey(option.name()) ? "--" + option.name() : option.variable(),
-                  ConfigFile.keyOf(option.name()));
-      errors.check(() -> protection.checkValue(option, value, problem));
+    List<Entry> entries = new ArrayList<>();
+    if (fromFile) {
+      notices.add(
+          new Notice(
+              false,
+              "loaded server configuration, other configuration command line flags and environment"
+                  + " variables will be ignored if provided",
+              "path",
+              file));
+      entries.addAll(ConfigFile.read(Path.of(file), document, table, notices, errors));
+      flags.forEach(flag -> entries.add(flag.with(Entry.Fate.BESIDE_FILE)));
+      entries.addAll(variables.besideFile());
+    } else {
+      entries.addAll(flags);
+      entries.addAll(variables.read(flagged, errors));
     }
-    errors.check(() -> checkUnknownVariables(table, values, environment, notices));
+    Map<String, String> values = Entry.values(entries);
+    if (!namesVersionFlag(arguments)) {
+      entries.addAll(variables.unknown());
+      new ProtectionCheck(table, values, errors).run(entries, notices);
+    }
     errors.throwIfAny();
-    return new Configuration(table, values, notices, true);
-  }
-
-  private static @Nullable String outsideFile(
-      Option option, Map<String, String> flags, Map<String, String> environment) {
-    return flags.getOrDefault(option.name(), environment.get(option.variable()));
+    return new Configuration(table, entries, values, notices, fromFile);
   }
 
   private static OptionTable table(
@@ -167,7 +158,7 @@ public final class Configuration implements Settings {
   public Configuration withDefault(String name, String value) {
     Map<String, String> values = new LinkedHashMap<>(given);
     values.putIfAbsent(name, value);
-    return new Configuration(table, values, notices, fromFile);
+    return new Configuration(table, entries, values, notices, fromFile);
   }
 
   /**
@@ -184,73 +175,6 @@ public final class Configuration implements Settings {
   /** Returns the command line with secrets redacted. */
   public List<String> withoutSecrets(List<String> arguments) {
     return Secrets.shown(arguments, table);
-  }
-
-  private static Map<String, String> merge(
-      OptionTable table,
-      Map<String, String> flags,
-      Map<String, String> environment,
-      List<Notice> notices) {
-    Map<String, String> values = new LinkedHashMap<>(flags);
-    ConfigErrors errors = new ConfigErrors();
-    for (Option option : table.all()) {
-      String value = environment.get(option.variable());
-      if (value == null || option.name().equals("version")) {
-        continue;
-      }
-      if (flags.containsKey(option.name())) {
-        errors.add(
-            ConfigException.invalid(
-                "%s and --%s are both set; remove one of them"
-                    .formatted(option.variable(), option.name())));
-        continue;
-      }
-      if (value.isEmpty() && !InitialUsers.SECTION.has(option.name())) {
-        continue;
-      }
-      try {
-        values.put(option.name(), FlagParser.check(option, value, option.variable()));
-      } catch (ConfigException e) {
-        // etcd exits with 1 here. Only the status 2 keeps systemd from restarting the unit in vain.
-        errors.add(environment.containsKey(SystemdNotifier.VARIABLE) ? e : e.asInvalid());
-        continue;
-      }
-      notices.add(
-          new Notice(
-              false,
-              "recognized and used environment variable",
-              option.variable(),
-              Secrets.shown(option, value, table)));
-    }
-    errors.throwIfAny();
-    return values;
-  }
-
-  private static void checkUnknownVariables(
-      OptionTable table,
-      Map<String, String> values,
-      Map<String, String> environment,
-      List<Notice> notices) {
-    Map<String, String> unknown = new TreeMap<>(environment);
-    table.all().forEach(option -> unknown.remove(option.variable()));
-    ConfigErrors errors = new ConfigErrors();
-    Protection protection = new Protection(table, values);
-    unknown.forEach((variable, value) -> {
-      if (!value.isEmpty()) {
-        errors.check(() -> protection.checkVariable(variable));
-      }
-      if (variable.startsWith("ETCD_")) {
-        String option =
-            variable.substring("ETCD_".length()).toLowerCase(Locale.ROOT).replace('_', '-');
-        notices.add(
-            new Notice(
-                true,
-                "unrecognized environment variable" + table.missingPlugin(option),
-                "environment-variable",
-                TypedText.name(variable)));
-      }
-    });
-    errors.throwIfAny();
   }
 
   /** Whether an unparsed command line asks for the version. */
@@ -326,6 +250,23 @@ public final class Configuration implements Settings {
     return MemberOptions.DATA_DIR
         .of(this)
         .orElseGet(() -> Path.of(MemberOptions.NAME.of(this) + ".etcd"));
+  }
+
+  /**
+   * Returns the data directories that the operator may have meant, because a setting that is
+   * ignored, misspelled or has a comment names them. Each maps to a description of that setting.
+   */
+  public Map<Path, String> otherDataDirectories() {
+    return OtherDirectories.of(entries, this);
+  }
+
+  /** Returns the options that are set and add a way to log in. */
+  public List<String> loginOptions() {
+    return table.all().stream()
+        .filter(option -> option.protection().filter(Protection::isLogin).isPresent())
+        .filter(option -> !text(option.name()).equals(option.defaultValue()))
+        .map(Option::name)
+        .toList();
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.cairn.server.discovery.Discovery;
 import io.cairn.server.option.Flag;
 import io.cairn.server.option.OptionSection;
 import io.cairn.server.option.Setting;
+import io.cairn.spi.plugin.Protection;
 import io.cairn.spi.plugin.Settings;
 import java.util.Collection;
 import java.util.List;
@@ -31,6 +32,7 @@ public record FirstStateOptions(String source, List<String> arguments, String id
               "A backup file, or 'archive', to restore once if no member has data."));
   private static final Flag<List<String>> ARGUMENTS =
       SECTION.protecting(
+          Protection.STRICT.allowingEmpty(),
           SECTION.words(
               "initial-restore-options",
               "",
@@ -40,6 +42,7 @@ public record FirstStateOptions(String source, List<String> arguments, String id
           "initial-restore-id", "", "Any name; a new one allows the same restore once more.");
   public static final Flag<Boolean> REQUIRE_EMPTY_ARCHIVE =
       SECTION.protecting(
+          Protection.STRICT.allowingEmpty(),
           SECTION.bool(
               "initial-require-empty-archive",
               true,

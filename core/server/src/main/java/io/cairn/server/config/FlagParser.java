@@ -5,7 +5,7 @@ import io.cairn.distribution.config.ConfigException;
 import io.cairn.environment.OptionValues;
 import io.cairn.environment.TypedText;
 import io.cairn.spi.plugin.Option;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,13 +32,13 @@ final class FlagParser {
   private FlagParser() {}
 
   /**
-   * The options that {@code arguments} set, in the order of their first appearance.
+   * Returns the flags in their order.
    *
    * @throws ConfigException with exit code 2 for a flag that is unknown or malformed, 1 for an
    *     argument that is not a flag
    */
-  static Map<String, String> parse(List<String> arguments, OptionTable table) {
-    Map<String, String> values = new LinkedHashMap<>();
+  static List<Entry> parse(List<String> arguments, OptionTable table) {
+    List<Entry> entries = new ArrayList<>();
     ConfigErrors errors = new ConfigErrors();
     for (int i = 0; i < arguments.size(); i++) {
       String argument = arguments.get(i);
@@ -83,12 +83,14 @@ final class FlagParser {
       }
       errors.check(() -> {
         String checked = check(option, value, "flag -" + name);
-        String former = name.equals(FeatureGates.GIVEN.name()) ? values.get(name) : null;
-        values.put(name, former == null ? checked : former + "," + checked);
+        String former =
+            name.equals(FeatureGates.GIVEN.name()) ? Entry.values(entries).get(name) : null;
+        String whole = former == null ? checked : former + "," + checked;
+        entries.add(new Entry("the flag --" + name, name, whole, Entry.Fate.APPLIED));
       });
     }
     errors.throwIfAny();
-    return values;
+    return entries;
   }
 
   /**

@@ -9,6 +9,7 @@ import io.cairn.server.option.Setting;
 import io.cairn.spi.auth.LoginAuthenticator;
 import io.cairn.spi.internal.SecretFile;
 import io.cairn.spi.plugin.Option;
+import io.cairn.spi.plugin.Protection;
 import io.cairn.spi.plugin.Settings;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.Bytes;
@@ -24,8 +25,15 @@ import java.util.regex.Pattern;
 public final class InitialUsers {
   static final OptionSection SECTION = new OptionSection("Initial users");
 
+  /** An empty value is refused later, and only if the store needs its users. */
+  private static final Protection ANY =
+      Protection.STRICT
+          .orElse("initial-users-file", "root-password", "root-password-file")
+          .allowingEmpty();
+
   private static final Flag<Optional<Path>> FILE =
       SECTION.protecting(
+          ANY,
           SECTION.path(
               "initial-users-file",
               "Users and roles with which a new cluster enables authentication."));
@@ -33,11 +41,13 @@ public final class InitialUsers {
   // The variables of these two options protect Bitnami's image of etcd.
   private static final Flag<String> PASSWORD =
       SECTION.protecting(
+          ANY.alsoCalled("root-pass", "root-passwd", "root-pw", "root-pwd"),
           SECTION.secret(
               "root-password",
               "Without a users file: enable authentication with only the user root."));
   private static final Flag<Optional<Path>> PASSWORD_FILE =
       SECTION.protecting(
+          ANY.alsoCalled("root-pass-file", "root-password-path"),
           SECTION.path("root-password-file", "File with that password; it takes precedence."));
 
   /**

@@ -32,6 +32,11 @@ final class NearestName {
         .orElse(null);
   }
 
+  /** Returns a name in lower case, without its separators. */
+  static String lettersOf(String name) {
+    return String.join("", words(name));
+  }
+
   /** Rules out most candidates without splitting them, which costs far more. */
   private static int letters(String name) {
     int letters = 0;

@@ -14,6 +14,7 @@ import io.cairn.server.process.LogOptions;
 import io.cairn.server.process.MemoryOptions;
 import io.cairn.server.tracing.TracingOptions;
 import io.cairn.spi.plugin.Option;
+import io.cairn.spi.plugin.Protection;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -23,8 +24,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +60,9 @@ final class OptionTable {
   private final List<OptionSection> sections = new ArrayList<>();
   private final Map<String, Option> byName = new LinkedHashMap<>();
   private final Map<String, Installed> owners = new HashMap<>();
+
+  /** The protecting options, by the letters of their other names. */
+  private final Map<String, Option> byOtherName = new HashMap<>();
 
   /**
    * Collects the options.
@@ -94,6 +100,19 @@ final class OptionTable {
               "Plugin '" + plugin.name() + "' (" + plugin.descriptor().summary() + ")");
       plugin.options().forEach(section::add);
       sections.add(section);
+    }
+    all().forEach(option -> option.protection().ifPresent(rules -> declare(option, rules)));
+  }
+
+  private void declare(Option option, Protection rules) {
+    rules.otherNames().forEach(name -> byOtherName.put(NearestName.lettersOf(name), option));
+    for (String name :
+        Stream.concat(rules.neededWith().stream(), rules.alternatives().stream()).toList()) {
+      if (find(name) == null) {
+        throw new PluginException(
+            "%s makes --%s depend on the option '%s', which does not exist"
+                .formatted(owners.get(option.name()), option.name(), name));
+      }
     }
   }
 
@@ -147,6 +166,38 @@ final class OptionTable {
   /** Returns the option with the given name, or null if there is none. */
   @Nullable Option find(String name) {
     return byName.get(name);
+  }
+
+  /**
+   * Returns the option that a name stands for, even if it is misspelled. That may be a protecting
+   * option of a plugin that this distribution lacks.
+   */
+  Optional<Option> findMeant(String name) {
+    return Optional.ofNullable(find(name))
+        .or(() ->
+            StandardPlugin.findOwner(name)
+                .filter(owner -> owner.protecting().contains(name))
+                .map(_ -> Option.text(name, "").protecting()))
+        .or(() -> Optional.ofNullable(byOtherName.get(NearestName.lettersOf(name))))
+        .or(() -> Optional.ofNullable(NearestName.of(name, byName.keySet())).map(byName::get));
+  }
+
+  /** Whether this is only one of the {@link Protection#otherNames} of an option. */
+  boolean isOtherName(String name) {
+    return find(name) == null && byOtherName.containsKey(NearestName.lettersOf(name));
+  }
+
+  /** Whether one of the {@link Protection#otherNames} is this variable, as it is written. */
+  boolean isOtherVariable(String variable) {
+    return Optional.ofNullable(byOtherName.get(NearestName.lettersOf(variable)))
+        .flatMap(Option::protection)
+        .filter(rules -> rules.otherNames().contains(variable))
+        .isPresent();
+  }
+
+  boolean isSwitch(String name) {
+    Option option = find(name);
+    return option != null && option.type() == Option.Type.BOOL;
   }
 
   /** Returns a clause that names the missing plugin of an unknown option, or an empty string. */

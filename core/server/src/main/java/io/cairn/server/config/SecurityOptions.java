@@ -45,12 +45,24 @@ final class SecurityOptions {
   private static final Set<String> TOP_LEVEL =
       Set.of("self-signed-cert-validity", "cipher-suites", "tls-min-version", "tls-max-version");
 
+  /** Options that etcd supported before version 3.4. */
+  private static final Set<String> RETIRED = Set.of("ca-file", "peer-ca-file");
+
   private SecurityOptions() {}
 
-  /** Whether {@code name} is one of the TLS options. */
-  static boolean contains(String name) {
-    return CLIENT_KEYS.containsValue(name)
-        || PEER_KEYS.containsValue(name)
-        || TOP_LEVEL.contains(name);
+  /**
+   * Returns the option that a further key of a security section sets, or an empty string. Some
+   * guides put the names of flags or the retired {@code ca-file} there.
+   *
+   * @param section the section's own keys
+   */
+  static String synonym(String key, Map<String, String> section) {
+    String flag = RETIRED.contains(key) ? key.replace("ca-file", "trusted-ca-file") : key;
+    String name = section.getOrDefault(flag, flag);
+    boolean isOfTls =
+        CLIENT_KEYS.containsValue(name)
+            || PEER_KEYS.containsValue(name)
+            || TOP_LEVEL.contains(name);
+    return isOfTls && (section.equals(CLIENT_KEYS) || section.equals(PEER_KEYS)) ? name : "";
   }
 }

@@ -68,8 +68,7 @@ final class UsersFile {
   static List<AuthRequest> read(Path path, Consumer<String> patterns) {
     UsersFile file = new UsersFile(path, patterns);
     // Many users may share an alias. This class follows aliases only to a fixed depth.
-    return ConfigDocument.read(
-        path, file.title, Integer.MAX_VALUE, (_, documents) -> file.parse(documents));
+    return ConfigDocument.read(path, file.title, Integer.MAX_VALUE, file::parse);
   }
 
   private List<AuthRequest> parse(Iterator<Node> documents) {

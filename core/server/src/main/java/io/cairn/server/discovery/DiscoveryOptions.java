@@ -5,6 +5,7 @@ import io.cairn.server.discovery.Discovery.RegistrySecurity;
 import io.cairn.server.discovery.Discovery.RegistryUser;
 import io.cairn.server.option.Flag;
 import io.cairn.server.option.OptionSection;
+import io.cairn.spi.plugin.Protection;
 import io.cairn.spi.plugin.Settings;
 import io.cairn.spi.tls.TlsProvider;
 import java.nio.file.Path;
@@ -34,6 +35,7 @@ public final class DiscoveryOptions {
       SECTION.nanos("discovery-keepalive-timeout", "6s", "Timeout of a ping.");
   private static final Flag<Boolean> PLAIN =
       SECTION.protecting(
+          Protection.STRICT.allowingEmpty(),
           SECTION.bool("discovery-insecure-transport", true, "Connect without TLS."));
   private static final Flag<Boolean> SKIP_VERIFY =
       SECTION.bool("discovery-insecure-skip-tls-verify", false, "Accept any certificate.");
@@ -42,7 +44,8 @@ public final class DiscoveryOptions {
   private static final Flag<Optional<Path>> KEY =
       SECTION.path("discovery-key", "Key of the client certificate.");
   private static final Flag<Optional<Path>> CA =
-      SECTION.protecting(SECTION.path("discovery-cacert", "Trusted CAs."));
+      SECTION.protecting(
+          Protection.STRICT.allowingEmpty(), SECTION.path("discovery-cacert", "Trusted CAs."));
   private static final Flag<String> USER =
       SECTION.secret("discovery-user", "User, or user:password.");
   private static final Flag<String> PASSWORD =

@@ -2,13 +2,12 @@
 package io.cairn.server.option;
 
 import io.cairn.spi.plugin.Option;
+import io.cairn.spi.plugin.Protection;
 import io.cairn.spi.plugin.Settings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.BiFunction;
 
 /**
@@ -19,7 +18,6 @@ public final class OptionSection {
   private final String title;
   private final List<Option> options = new ArrayList<>();
   private final List<Setting<?>> settings = new ArrayList<>();
-  private final Set<String> protecting = new TreeSet<>();
 
   public OptionSection(String title) {
     this.title = title;
@@ -91,14 +89,15 @@ public final class OptionSection {
     return setting;
   }
 
-  /** Marks an option without which data is unprotected, so that a misspelling stops the start. */
+  /** Declares that an option of this section {@linkplain Option#protecting() protects data}. */
   public <T> Flag<T> protecting(Flag<T> flag) {
-    protecting.add(flag.name());
-    return flag;
+    return protecting(Protection.STRICT, flag);
   }
 
-  public boolean isProtecting(String name) {
-    return protecting.contains(name);
+  /** Like {@link #protecting(Flag)}, with other names or exceptions. */
+  public <T> Flag<T> protecting(Protection rules, Flag<T> flag) {
+    options.replaceAll(each -> each.name().equals(flag.name()) ? each.protecting(rules) : each);
+    return flag;
   }
 
   public String title() {

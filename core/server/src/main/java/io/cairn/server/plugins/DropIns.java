@@ -6,6 +6,7 @@ import io.cairn.spi.plugin.ExtensionPlugin;
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.plugin.Protection;
 import java.util.List;
 import java.util.Optional;
 
@@ -32,7 +33,8 @@ public final class DropIns implements ExtensionPlugin {
   @Override
   public List<Option> options() {
     return List.of(
-        Option.text(OPTION, "Directory of plugin jars; if empty, 'plugins' in the installation."));
+        Option.text(OPTION, "Directory of plugin jars; if empty, 'plugins' in the installation.")
+            .protecting(Protection.STRICT.allowingEmpty()));
   }
 
   @Override

@@ -10,7 +10,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class ArchiveSettingsTest {
   @ParameterizedTest
-  @CsvSource({"0, '', false", "0s, '', false", "0, true, true", "'', '', true", "1h, false, false"})
+  @CsvSource({
+    "0, '', false",
+    "0s, '', false",
+    "0, true, true",
+    "72h, '', true",
+    "1h, false, false"
+  })
   void archiveThatKeepsEverythingIsMergedOnlyOnRequest(
       String retention, String merge, boolean merges) {
     Configuration values =

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.cairn.server.config.Configuration.Notice;
+import io.cairn.spi.plugin.Option;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.assertj.core.groups.Tuple;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -135,8 +137,8 @@ final class ConfigFileTest {
                 client-cert-aut: true
                 max-txn-ops: 1h
                 """))
-        .hasMessageContainingAll("'client-transport-security'", "'cert-flie'", "'cert-file'")
-        .hasMessageContainingAll("'peer-transport-securty'", "'peer-transport-security'")
+        .hasMessageContainingAll("'client-transport-security.cert-flie'", "'cert-file'")
+        .hasMessageContainingAll("'peer-transport-securty.cert-file'", "'peer-cert-file'")
         .hasMessageContainingAll("'client-cert-aut'", "'client-cert-auth'")
         .hasMessageContaining("invalid value for 'max-txn-ops'");
   }
@@ -180,7 +182,7 @@ final class ConfigFileTest {
     assertThat(notices)
         .allMatch(notice -> notice.warning() && notice.message().startsWith("key is repeated"))
         .extracting(Notice::value)
-        .containsExactly(
+        .containsExactlyInAnyOrder(
             "name",
             "socket-options",
             "max-txn-ops",
@@ -189,10 +191,22 @@ final class ConfigFileTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"---\nname: m2\n", "---\n[broken\n", "...\nname: m2\n"})
+  @ValueSource(strings = {"---\nname: m2\n", "...\n---\nname: m2\n"})
   void onlyTheFirstDocumentIsRead(String appended) throws IOException {
     assertThat(read("name: m1\n" + appended)).isEqualTo(Map.of("name", "m1"));
     assertThat(notices).singleElement().asString().contains("only the first YAML document");
+  }
+
+  @Test
+  void laterDocumentThatCannotBeCheckedIsRefused() {
+    assertThatThrownBy(() -> read("name: m1\n---\n[broken\naudit-log: /a"))
+        .hasMessageContainingAll("not valid YAML", "line 3");
+  }
+
+  @Test
+  void keysOfDiscoveryAreNested() throws IOException {
+    assertThat(read("discovery-config: {token: t, client: {secure: {cacert: c}}}"))
+        .isEqualTo(Map.of("discovery-token", "t", "discovery-cacert", "c"));
   }
 
   @Test
@@ -231,7 +245,7 @@ final class ConfigFileTest {
             tuple("peer-transport-security.peer-client-cert-auth", true),
             tuple("peer-transport-security.tls-min-version", true));
     assertThatThrownBy(() -> read("peer-transport-security: {peer-client-cert-aut: true}"))
-        .hasMessageContaining("did you mean 'peer-client-cert-auth'?");
+        .hasMessageContaining("without 'peer-client-cert-auth'");
   }
 
   private Map<String, String> read(String text) throws IOException {
@@ -240,6 +254,15 @@ final class ConfigFileTest {
 
   private Map<String, String> read(byte[] content) throws IOException {
     Path file = Files.write(folder.resolve("conf.yml"), content);
-    return ConfigFile.read(file, ConfigDocument.load(file, notices), Standard.TABLE, notices);
+    Configuration values =
+        Configuration.read(
+            List.of("--config-file=" + file), Map.of(), _ -> Standard.TABLE.plugins());
+    values.notices().stream()
+        .filter(notice -> notice.message().contains("configuration file"))
+        .forEach(notices::add);
+    return Standard.TABLE.all().stream()
+        .map(Option::name)
+        .filter(values::isGiven)
+        .collect(Collectors.toMap(name -> name, values::text));
   }
 }

@@ -39,12 +39,12 @@ final class FlagFuzzTarget {
     List<String> arguments = new String(input, UTF_8).lines().toList();
     Map<String, String> flags;
     try {
-      flags = FlagParser.parse(arguments, Standard.TABLE);
+      flags = Entry.values(FlagParser.parse(arguments, Standard.TABLE));
     } catch (ConfigException e) {
       return;
     }
     List<String> canonical = flags.entrySet().stream().map(flag -> "--" + flag).toList();
-    assertThat(FlagParser.parse(canonical, Standard.TABLE)).isEqualTo(flags);
+    assertThat(Entry.values(FlagParser.parse(canonical, Standard.TABLE))).isEqualTo(flags);
     // The fuzzer must not choose a file to read.
     if (!flags.containsKey("config-file")) {
       resolve(arguments);

@@ -51,6 +51,8 @@ final class ProtectionTest {
     "ETCD_AUDITLOG, audit-log",
     "ETCD_AUDIT_LOG_PATH, audit-log",
     "ETCD_ROOT_PASS, root-password",
+    "ETCD_OIDC_ISSUER, oidc-issuer-url",
+    "ETCD_OIDC_ROLE_PREFIX, oidc-roles-prefix",
     "ETCD_POSTGRESQL_SCHEMA, postgres-schema"
   })
   void misspeltVariableIsRefusedUnlessItsOptionIsSet(String variable, String option) {
@@ -94,6 +96,59 @@ final class ProtectionTest {
           .extracting(Configuration.Notice::value)
           .containsExactly(variable);
     }
+  }
+
+  @Test
+  void emptySwitchDoesNotExcuseAnEmptyFileOfAuthorities() {
+    Map<String, String> empty = Map.of("ETCD_CLIENT_CERT_AUTH", "", "ETCD_TRUSTED_CA_FILE", "");
+
+    assertThatThrownBy(() -> read(empty, "--cert-file=a"))
+        .hasMessageContaining("'trusted-ca-file' is empty");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--client-cert-auth, --client-cert-auth=false, client-cert-auth",
+    "--audit-log-writes=/a, --audit-log-writes=/b, audit-log-writes",
+    "--client-crl-file=a, --client-crl-file=, client-crl-file"
+  })
+  void laterFlagMayNotDropAProtection(String first, String second, String option) {
+    assertThatThrownBy(() -> read(Map.of(), first, second))
+        .hasMessageContainingAll("has no effect", "'" + option + "'");
+    assertThat(read(Map.of(), first, first).isGiven(option)).isTrue();
+  }
+
+  /** The second value is what systemd makes of a quoted one. */
+  @ParameterizedTest
+  @ValueSource(strings = {"tulip  # checked", "tulip# checked"})
+  void commentIsNotTakenForAPartOfAProtection(String value) {
+    assertThatThrownBy(() -> read(Map.of("ETCD_ROOT_PASSWORD", value)))
+        .hasMessageContainingAll("ETCD_ROOT_PASSWORD", "comment")
+        .hasMessageNotContaining("tulip");
+    assertThat(read(Map.of("ETCD_NAME", value)).notices())
+        .allMatch(Configuration.Notice::warning)
+        .hasSize(1);
+    assertThat(read(Map.of("ETCD_ROOT_PASSWORD", "tu#lip")).text("root-password"))
+        .isEqualTo("tu#lip");
+    assertThat(read(Map.of(), "--root-password=" + value).text("root-password")).isEqualTo(value);
+  }
+
+  @Test
+  void settingsThatNameADataDirectoryInVainAreKnown() throws IOException {
+    assertThat(
+            readFile(
+                    "data_dir: /a\n---\ndata-dir: /b",
+                    Map.of("ETCD_DATA_DIR", "/c", "ETCD_NAME", "d"))
+                .otherDataDirectories())
+        .containsOnlyKeys(Path.of("/a"), Path.of("/b"), Path.of("/c"), Path.of("d.etcd"));
+    assertThat(
+            read(Map.of("ETCD_DATA_DIR", "/a  # old", "ETCD_DATADIR", "/b")).otherDataDirectories())
+        .containsOnlyKeys(Path.of("/a"), Path.of("/b"));
+    assertThat(
+            readFile("data-dir: /a", Map.of("ETCD_DATA_DIR", "/a", "ETCD_NAME", "d"))
+                .otherDataDirectories())
+        .isEmpty();
+    assertThat(read(Map.of(), "--data-dir=/a", "--data-dir=/b").otherDataDirectories()).isEmpty();
   }
 
   @Test
@@ -156,10 +211,10 @@ final class ProtectionTest {
 
   @ParameterizedTest
   @CsvSource({
-    "ETCD_CLIENT_CERT_AUTH, --cert-file=a, client-cert-auth",
     "ETCD_TRUSTED_CA_FILE, --cert-file=a, trusted-ca-file",
     "ETCD_TRUSTED_CA_FILE, --auto-tls, trusted-ca-file",
-    "ETCD_PEER_CLIENT_CERT_AUTH, --peer-cert-file=a, peer-client-cert-auth",
+    "ETCD_AUDIT_LOG, --name=a, audit-log",
+    "ETCD_OIDC_ISSUER_URL, --name=a, oidc-issuer-url",
     "ETCD_PEER_TRUSTED_CA_FILE, --peer-cert-file=a, peer-trusted-ca-file",
     "ETCD_ARCHIVE_KEY_FILE, --archive-url=/a, archive-key-file"
   })
@@ -172,20 +227,20 @@ final class ProtectionTest {
   void emptyFlagOrKeyCountsLikeAnEmptyVariable() {
     assertThatThrownBy(() -> read(Map.of(), "--cert-file=a", "--trusted-ca-file="))
         .hasMessageContaining("'trusted-ca-file' is empty");
-    for (String key : List.of("trusted-ca-file: ", "trusted-ca-file: ''", "client-cert-auth: ")) {
+    for (String key : List.of("trusted-ca-file: ", "trusted-ca-file: ''")) {
       assertThatThrownBy(
               () -> readFile("client-transport-security:\n  cert-file: a\n  " + key, Map.of()))
-          .hasMessageContaining("would demand no certificate");
+          .hasMessageContainingAll("'trusted-ca-file' is empty", "'client-cert-auth' to false");
     }
   }
 
-  /** The first row has the defaults of Bitnami's image. */
+  /** The first row has the defaults of Bitnami's image, and the last one NixOS's false. */
   @ParameterizedTest
   @CsvSource({
     "ETCD_TRUSTED_CA_FILE, --cert-file=a --client-cert-auth=false, trusted-ca-file",
     "ETCD_TRUSTED_CA_FILE, --name=a, trusted-ca-file",
     "ETCD_CLIENT_CERT_AUTH, --cert-file=a --trusted-ca-file=b, client-cert-auth",
-    "ETCD_AUDIT_LOG, --name=a, audit-log"
+    "ETCD_CLIENT_CERT_AUTH, --cert-file=a, client-cert-auth"
   })
   void otherEmptyProtectionIsNamedInAWarning(String variable, String flags, String option) {
     assertThat(read(Map.of(variable, "", "ETCD_WAL_DIR", ""), flags.split(" ", -1)).notices())
@@ -210,11 +265,10 @@ final class ProtectionTest {
           archive-retention: 0s                           | archive-retention:                        | archive-retention
           root-password: x                                | root-password:                            | root-password
           ---                                             | client-transport-security: {crl-file: a}  | client-crl-file
-          --- [broken                                     | audit-log: /a                             | audit-log
           """)
   void protectionThatTheFileDropsIsRefused(String first, String second, String option) {
     assertThatThrownBy(() -> readFile(first + "\n" + second, Map.of()))
-        .hasMessageContaining("'" + option + "' has no effect");
+        .hasMessageContainingAll("has no effect", "'" + option + "'");
   }
 
   @Test
@@ -247,6 +301,8 @@ final class ProtectionTest {
         "ETCD_BACKUP_SSH_KEY",
         "ETCD_BACKUP_PASSWORD",
         "ETCD_BACKUP_SECRET_NAME",
+        "ETCD_BACKUP_KEEP",
+        "ETCD_AUDIT_SERVICE_HOST",
         "ETCD_PORT",
         "ETCD_CLIENT_SERVICE_HOST",
         "ETCD_PEER_PORT_2380_TCP_ADDR",
