@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Assumptions;
 
 /**
  * The previous release, built from the repository's history and kept in {@code target}. An option
- * such as {@code -Dcairn.previous.R8=DIRECTORY} names an installation to use instead.
+ * such as {@code -Dcairn.previous.R9=DIRECTORY} names an installation to use instead.
  */
 public final class PreviousRelease {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();

@@ -40,6 +40,7 @@ final class FreezeRelease {
   void freeze() throws Exception {
     Files.createDirectory(release.directory()); // Fails if the release is frozen already.
     freezeCluster();
+    freezeRaised();
     freezeSchema();
   }
 
@@ -72,6 +73,29 @@ final class FreezeRelease {
     try (Site site = site("archive-opened")) {
       Files.write(release.report("archive"), release.openArchive(site));
       assertThat(site.revision()).isBetween(archived, last);
+    }
+  }
+
+  /** The restore and the takeover each raise the revision. */
+  private void freezeRaised() throws Exception {
+    Site restored = site("raised");
+    try (restored) {
+      release.unpack("archive", restored);
+      restored.restore(1);
+      restored.start(List.of(), 1);
+      Workload.put(restored.root(1), "app/restored", Workload.LEASE);
+      addLearner(restored.root(1), 2);
+    }
+    long last;
+    try (Site forced = site("raised")) {
+      forced.start(List.of("--force-new-cluster"), 1);
+      last = Workload.addTail(forced.root(1));
+    }
+    release.pack("raised", restored, "m1");
+
+    try (Site site = site("raised-opened")) {
+      Files.write(release.report("raised"), release.openRaised(site));
+      assertThat(site.revision()).isEqualTo(last);
     }
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.consensuspostgres.jdbc.PostgresServer;
 import io.cairn.endtoend.Concurrent;
+import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.GrpcClient;
 import io.cairn.endtoend.ServerProcess;
 import io.cairn.environment.Release;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,9 +29,39 @@ final class FrozenDataIT {
     return FrozenRelease.listAll();
   }
 
+  static List<FrozenRelease> releasesThatRaise() throws IOException {
+    return releases().stream().filter(each -> Files.exists(each.report("raised"))).toList();
+  }
+
   @Test
   void previousReleaseIsFrozen() throws IOException {
-    assertThat(releases()).contains(new FrozenRelease(Release.previous().name()));
+    assertThat(releasesThatRaise()).contains(new FrozenRelease(Release.previous().name()));
+  }
+
+  @Test
+  void directoriesWithoutAPeerKeyAgreeOnOne() throws Exception {
+    try (Site site = new Site(ServerProcess.launcher(), directory)) {
+      new FrozenRelease("R8").unpack("raft", site);
+      assertThat(site.peerKeys()).containsOnly("");
+
+      site.start(List.of(), 2, 3);
+      site.start(List.of(), 1);
+
+      assertWritable(site);
+      Eventually.holds(
+          "one key for all members", Site.PATIENCE, () -> Set.copyOf(site.peerKeys()).size() == 1);
+      assertThat(site.peerKeys()).doesNotContain("");
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("releasesThatRaise")
+  void raisedStoreGoesOn(FrozenRelease release) throws Exception {
+    try (Site site = new Site(ServerProcess.launcher(), directory)) {
+      assertThat(release.openRaised(site)).isEqualTo(Files.readAllLines(release.report("raised")));
+
+      assertWritable(site);
+    }
   }
 
   @ParameterizedTest

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The stores {@code raft}, {@code archive} and {@code postgres} of one release. Each is a tarball,
- * and a text file with the {@link Report} that the release gave when it opened that tarball itself.
- * These files must never be written again.
+ * The stores {@code raft}, {@code archive}, {@code postgres} and, since R9, {@code raised} of one
+ * release. Each is a tarball, and a text file with the {@link Report} that the release gave when it
+ * opened that tarball itself. These files must never be written again.
  */
 record FrozenRelease(String name) {
   static final String DUMP = "schema.sql";
@@ -40,27 +40,38 @@ record FrozenRelease(String name) {
 
   /** Starts the three members beside their archive, and returns their report. */
   List<String> openCluster(Site site) throws Exception {
-    tar("-xo", "raft", site);
-    tar("-xo", "archive", site);
+    unpack("raft", site);
+    unpack("archive", site);
     site.start(site.archiveFlags(), 1, 2, 3);
     return commonReport(site, 2, 3);
   }
 
+  /** Starts the member that has had a restore and a takeover, and returns its report. */
+  List<String> openRaised(Site site) throws Exception {
+    unpack("raised", site);
+    site.start(List.of(), 1);
+    return commonReport(site);
+  }
+
   /** Restores the archive to a new cluster, and returns the report of its content. */
   List<String> openArchive(Site site) throws Exception {
-    tar("-xo", "archive", site);
-    site.restore();
+    unpack("archive", site);
+    site.restore(0);
     site.start(List.of(), 1);
     return Report.ofContent(site.root(1));
   }
 
   /** Starts one member with its directory and one without, and returns their report. */
   List<String> openSchema(Site site, PostgresServer database) throws Exception {
-    tar("-xo", "postgres", site);
+    unpack("postgres", site);
     database.load(Files.readString(site.directory().resolve(DUMP)));
     site.start(Site.postgresFlags(database), 1, 2);
     // A member without a directory draws a new id at each run.
     return commonReport(site, 2).stream().filter(line -> !line.contains("name: \"m2\"")).toList();
+  }
+
+  void unpack(String store, Site site) throws Exception {
+    tar("-xo", store, site);
   }
 
   void pack(String store, Site site, String... files) throws Exception {

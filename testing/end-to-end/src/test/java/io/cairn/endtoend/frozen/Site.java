@@ -90,16 +90,26 @@ final class Site implements AutoCloseable {
     return client(number).login("root", Workload.PASSWORD);
   }
 
+  /** The keys with which the three members prove that they belong to the cluster. */
+  List<String> peerKeys() throws IOException {
+    List<String> keys = new ArrayList<>();
+    for (int number = 1; number <= 3; number++) {
+      Path file = directory.resolve("m" + number + "/member/PEER-KEY");
+      keys.add(Files.exists(file) ? Files.readString(file) : "");
+    }
+    return keys;
+  }
+
   long revision() {
     var any = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("any")).build();
     return root(1).kv().range(any).getHeader().getRevision();
   }
 
-  /** Restores the archive into the directory of member 1, with the revisions that it has. */
-  void restore() throws Exception {
+  /** Restores the archive into the directory of member 1. A bump of 0 keeps its revisions. */
+  void restore(long bump) throws Exception {
     archiveTool(
         "restore",
-        "--bump-revision=0",
+        "--bump-revision=" + bump,
         "--name=m1",
         "--data-dir=" + directory.resolve("m1"),
         "--initial-advertise-peer-urls=" + peerUrl(1),
