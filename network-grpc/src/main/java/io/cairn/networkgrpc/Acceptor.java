@@ -13,6 +13,7 @@ import io.grpc.Status;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -151,10 +152,7 @@ final class Acceptor {
       refuse(stream, address, Long.toHexString(handshake.from()), rejection);
       return null;
     }
-    if (key != null) {
-      environment.key().adoptIfOlder(key);
-      Optional.ofNullable(table.find(handshake.from())).ifPresent(peer -> peer.keys().proven());
-    }
+    environment.key().adoptIfOlder(Objects.requireNonNull(key));
     return handshake;
   }
 

@@ -38,7 +38,10 @@ final class ClusterKey {
   /** The request header that has the caller's key. */
   static final String KEY = "cairn-key";
 
-  /** The response header that has the hashes of the responder's keys. R8 does not send it. */
+  /**
+   * The response header that has the hashes of the responder's keys. It is sent even without a key,
+   * because R9 admits callers without a key for a peer that omits it.
+   */
   static final String HASHES = "cairn-key-hashes";
 
   /** The header of a member that has no key yet. */

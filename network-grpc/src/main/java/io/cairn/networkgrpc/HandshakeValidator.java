@@ -2,7 +2,6 @@
 package io.cairn.networkgrpc;
 
 import io.cairn.spi.network.PeerNetwork.Refusal;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Validates the remote member's handshake, and decides whether to accept the stream. */
@@ -52,14 +51,7 @@ record HandshakeValidator(PeerIdentity self, PeerTable table, Callbacks callback
   /** Whether a caller that presents {@code key} is a member. */
   boolean isProven(long member, @Nullable String key) {
     Peer peer = findListed(member);
-    if (key != null) {
-      return own.isOwn(key) || (peer != null && peer.keys().contains(key));
-    }
-    // During an upgrade, a member that this one has not heard of may lead.
-    return peer != null
-        ? peer.keys().predatesKeys()
-        : Stream.of(table.all())
-            .anyMatch(each -> each.keys().predatesKeys() && !table.isUnknown(each));
+    return key != null && (own.isOwn(key) || (peer != null && peer.keys().contains(key)));
   }
 
   /** The peer with this id, if it is in the member list. */

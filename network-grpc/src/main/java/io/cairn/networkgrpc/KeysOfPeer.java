@@ -20,7 +20,6 @@ final class KeysOfPeer {
   private final PeerEnvironment environment;
   private List<PeerUrl> urls = List.of();
   private List<String> hashes = List.of();
-  private boolean predatesKeys;
   private CompletableFuture<Void> inquiry = CompletableFuture.allOf();
   private String failure = "";
 
@@ -30,11 +29,6 @@ final class KeysOfPeer {
 
   void reach(List<PeerUrl> registered) {
     urls = registered;
-  }
-
-  /** Whether the member runs a release that has no key. */
-  boolean predatesKeys() {
-    return predatesKeys;
   }
 
   boolean contains(String key) {
@@ -49,15 +43,9 @@ final class KeysOfPeer {
   /** Takes the headers of a response to a call that this member has made. */
   void learn(List<HeaderField> response) {
     String listed = HeaderField.find(response, ClusterKey.HASHES);
-    predatesKeys = listed == null;
     hashes = listed == null ? List.of() : List.of(listed.split(",", -1));
     failure = "";
     inquiry.complete(null); // Its own call may hang at an address that the member has left.
-  }
-
-  /** Called when the member has proven a key. It may never respond to a call, if it calls back. */
-  void proven() {
-    predatesKeys = false;
   }
 
   /** Asks at the member's URLs. Callers share one inquiry, so that strangers cannot cause many. */

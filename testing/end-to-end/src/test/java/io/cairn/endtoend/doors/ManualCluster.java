@@ -75,12 +75,6 @@ final class ManualCluster implements AutoCloseable {
     }
   }
 
-  void restart(int number, Path launcher, String commandOfFirst) throws Exception {
-    var _ = member(number).stop();
-    launch(number, launcher, commandOfFirst);
-    member(number).awaitReady();
-  }
-
   private void launch(int number, Path launcher, String commandOfFirst) throws IOException {
     assertThat(commandOfFirst).startsWith("cairn --name m1 ");
     String own =

@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.cairn.endtoend.ServerProcess;
-import io.cairn.endtoend.cluster.PreviousRelease;
 import io.cairn.endtoend.manual.ManualPage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -24,55 +23,35 @@ import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** With one CA for both ports, R8 takes a client for a member. An upgrade closes that door. */
+/** Even with one CA for both ports, a client does not pass as a member. */
 final class PeerPortIT {
   private static final long UNLISTED_ID = 7;
-  private static final Path CURRENT = ServerProcess.launcher();
+  private static final Path LAUNCHER = ServerProcess.launcher();
 
   private final AtomicBoolean isDone = new AtomicBoolean();
 
   @TempDir Path directory;
-  private Path released;
-
-  @BeforeEach
-  @Timeout(value = 30, unit = TimeUnit.MINUTES)
-  void buildTheRelease() throws Exception {
-    released = PreviousRelease.launcher();
-  }
 
   @Test
-  void clusterIsClosedUnderWrites() throws Exception {
+  void strangersAreRefusedAndDisturbNoWrite() throws Exception {
     ManualPage page = ManualPage.read("operate/tls.md");
     String open =
         block(page, SECURE, "cairn --name").strip().replace("members-ca.crt", "ca.crt")
             + " --auto-rejoin";
-    String awaitHealth =
-        "cd certs\n"
-            + block(page, SECURE, "export")
-                .replace(
-                    "etcdctl endpoint health",
-                    "until etcdctl endpoint health --cluster; do sleep 1; done");
     try (ManualCluster cluster = new ManualCluster(directory)) {
-      assertThat(cluster.run(released, block(page, SECURE, "--client root"))).isZero();
-      assertThat(cluster.run(released, "cairnutl cert --client shop")).isZero();
+      assertThat(cluster.run(LAUNCHER, block(page, SECURE, "--client root"))).isZero();
+      assertThat(cluster.run(LAUNCHER, "cairnutl cert --client shop")).isZero();
       cluster.copyCertificates();
-      cluster.startAll(released, open);
+      cluster.startAll(LAUNCHER, open);
       cluster.doors(1).confineShop();
       Doors first = cluster.doors(1);
-      assertThat(poseAs(UNLISTED_ID, first, "Kernel", Map.of())).startsWith("OK");
       List<Doors> all = MEMBERS.stream().map(cluster::doors).toList();
       FutureTask<Integer> writes = new FutureTask<>(() -> write(all));
       Thread.ofPlatform().daemon().start(writes);
 
-      for (int number : MEMBERS) {
-        cluster.restart(number, CURRENT, open);
-        assertThat(cluster.run(CURRENT, awaitHealth)).isZero();
-      }
       String term = header(first).get("raftTerm").getAsString();
       for (long id :
           List.of(
