@@ -53,7 +53,8 @@ jobs:
       - name: Install the usual tools
         run: |
           apt-get -qq update
-          apt-get -qq --yes install binutils bzip2 curl git iproute2 jq openssl procps
+          # Node.js needs libatomic1.
+          apt-get -qq --yes install binutils bzip2 curl git iproute2 jq libatomic1 openssl procps
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
