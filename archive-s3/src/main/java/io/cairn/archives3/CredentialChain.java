@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
@@ -26,6 +27,7 @@ import software.amazon.awssdk.auth.credentials.SystemPropertyCredentialsProvider
 import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 import software.amazon.awssdk.profiles.Profile;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
@@ -199,6 +201,14 @@ final class CredentialChain {
     @Override
     public AwsCredentials resolveCredentials() {
       return provider.getValue().resolveCredentials();
+    }
+
+    /** The SDK calls this when S3 has rejected credentials before their stated end. */
+    @Override
+    public CompletableFuture<Void> invalidate(AwsCredentialsIdentity rejected) {
+      return provider.hasValue()
+          ? provider.getValue().invalidate(rejected)
+          : CompletableFuture.completedFuture(null);
     }
 
     @Override

@@ -4,14 +4,20 @@ package io.cairn.archives3;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpServer;
 import io.cairn.spi.archive.ObjectStore;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,7 +29,6 @@ import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 
-/** The HTTP client of these tests records the address of each request, and connects to nothing. */
 final class CredentialChainTest {
   private final Properties original = (Properties) System.getProperties().clone();
   private final List<String> asked = new ArrayList<>();
@@ -97,6 +102,42 @@ final class CredentialChainTest {
   }
 
   @Test
+  void rejectedCredentialsAreReplacedBeforeTheirEnd() throws IOException {
+    AtomicInteger issued = new AtomicInteger();
+    HttpServer sts = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+    sts.createContext(
+        "/",
+        exchange -> {
+          byte[] body =
+              """
+              <AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials>
+                <AccessKeyId>key%d</AccessKeyId><Expiration>%s</Expiration>
+                <SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken>
+              </Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>
+              """
+                  .formatted(issued.incrementAndGet(), Instant.now().plusSeconds(3600))
+                  .getBytes(StandardCharsets.UTF_8);
+          exchange.sendResponseHeaders(200, body.length);
+          exchange.getResponseBody().write(body);
+          exchange.close();
+        });
+    sts.start();
+    System.setProperty("aws.profile", "web");
+    System.setProperty("aws.endpointUrlSts", "http://127.0.0.1:" + sts.getAddress().getPort());
+    try (SdkHttpClient http = UrlConnectionHttpClient.create()) {
+      var chain = CredentialChain.create(http, Region.of("here-1"), () -> false);
+      AwsCredentials first = chain.resolveCredentials();
+      assertThat(chain.resolveCredentials().accessKeyId()).isEqualTo("key1");
+
+      chain.invalidate(first).join();
+
+      assertThat(chain.resolveCredentials().accessKeyId()).isEqualTo("key2");
+    } finally {
+      sts.stop(0);
+    }
+  }
+
+  @Test
   void profileWithKeysNeedsNoSts() {
     assertThat(resolve("keys").accessKeyId()).isEqualTo("a");
   }
@@ -108,6 +149,7 @@ final class CredentialChainTest {
         .hasMessageContaining("SSO");
   }
 
+  /** The HTTP client records the address of each request, and connects to nothing. */
   private AwsCredentials resolve(String profile) {
     System.setProperty("aws.profile", profile);
     SdkHttpClient http =
