@@ -37,8 +37,9 @@ import org.postgresql.ssl.WrappedFactory;
 
 /**
  * A TLS socket factory that applies libpq's parameters. The driver's factory lacks the system's
- * CAs, revocation lists, limits on the protocol version, and most forms of keys. The driver still
- * verifies the host name. This class is public because the driver instantiates it by reflection.
+ * CAs, revocation lists, limits on the protocol version, and most forms of keys. {@link
+ * ServerNames} verifies the host name. This class is public because the driver instantiates it by
+ * reflection.
  */
 public final class TlsSockets extends WrappedFactory {
   /**
@@ -99,6 +100,7 @@ public final class TlsSockets extends WrappedFactory {
       }
     }
     parameters.putIfAbsent("sslfactory", TlsSockets.class.getName());
+    parameters.putIfAbsent("sslhostnameverifier", ServerNames.class.getName());
     // As in libpq, a root certificate turns on verification.
     String root = parameters.getProperty("sslrootcert");
     if (SYSTEM.equals(root)) {

@@ -58,7 +58,7 @@ final class ConnectionIT {
     folder = directory;
     CertificateAuthority ca = CertificateAuthority.create("test CA", 2);
     ca.material().write(folder.resolve("ca.crt"), folder.resolve("ca.key"));
-    ca.issue("db", List.of("127.0.0.1", "db.test"), CertificateAuthority.Purpose.MEMBER, 2)
+    ca.issue("db", List.of("127.0.0.1", "db.test", "::1"), CertificateAuthority.Purpose.MEMBER, 2)
         .write(folder.resolve("db.crt"), folder.resolve("db.key"));
     CertificateAuthority.create("other CA", 2)
         .material()
@@ -115,6 +115,7 @@ final class ConnectionIT {
           sslmode=require                              | PGSSLROOTCERT=~/other.crt | PKIX
           sslmode=require                              | HOME=~/wary               | PKIX
           host=db.test sslrootcert=~/ca.crt            | PGSSLMODE=verify-full     |
+          host=::1     sslrootcert=~/ca.crt            | PGSSLMODE=verify-full     |
           host=no.test sslrootcert=~/ca.crt            | PGSSLMODE=verify-full     | could not be verified
           sslmode=verify-ca sslrootcert=~/ca.crt       | PGSSLCRL=~/empty.crl      |
           sslmode=verify-ca sslrootcert=~/ca.crt       | PGSSLCRL=~/revoked.crl    | revoked
