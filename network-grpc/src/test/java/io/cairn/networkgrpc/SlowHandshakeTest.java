@@ -44,6 +44,11 @@ final class SlowHandshakeTest {
 
   private record ClientEngines(SSLContext context) implements TlsProvider, TlsEngines {
     @Override
+    public Runnable whenRevoked(SSLSession session, Runnable close) {
+      return () -> {}; // The certificates of this test never change.
+    }
+
+    @Override
     public TlsEngines open(Role role) {
       return this;
     }

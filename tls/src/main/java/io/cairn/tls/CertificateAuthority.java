@@ -35,6 +35,7 @@ import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
 import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.CRLNumber;
 import org.bouncycastle.asn1.x509.CRLReason;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
@@ -124,22 +125,31 @@ public final class CertificateAuthority {
             new KeyPair(former.getPublicKey(), intermediate.material.key())));
   }
 
-  /** Adds {@code serials} to the revocation list in {@code file}, which need not exist. */
+  /**
+   * Adds {@code serials} to the revocation list in {@code file}, which need not exist. The list is
+   * written as DER, because etcd reads no other form.
+   */
   public void revoke(Collection<BigInteger> serials, Path file) throws IOException {
     Set<BigInteger> all = new TreeSet<>(serials);
     if (Files.exists(file)) {
       all.addAll(PemFile.read(file).revokedSerials());
     }
-    Date now = Date.from(Instant.now().minus(BACKDATING));
+    Instant time = Instant.now().minus(BACKDATING);
+    Date now = Date.from(time);
     var list = new X509v2CRLBuilder(subjectOf(material.certificate()), now);
     list.setNextUpdate(material.certificate().getNotAfter());
+    // RFC 5280 demands both extensions, and a number that grows with each list.
+    list.addExtension(
+        Extension.authorityKeyIdentifier, false, new AuthorityKeyIdentifier(keyIdentifier()));
+    list.addExtension(
+        Extension.cRLNumber, false, new CRLNumber(BigInteger.valueOf(time.toEpochMilli())));
     all.forEach(serial -> list.addCRLEntry(serial, now, CRLReason.unspecified));
     try {
       var signed =
           list.build(
               new JcaContentSignerBuilder(KeyPairs.signatureOf(material.key()))
                   .build(material.key()));
-      KeyMaterial.replace(file, KeyMaterial.pem(List.of(signed)), "rw-r--r--");
+      KeyMaterial.replace(file, signed.getEncoded(), "rw-r--r--");
     } catch (OperatorCreationException e) {
       throw new IllegalStateException("cannot sign a revocation list: " + e.getMessage(), e);
     }

@@ -6,6 +6,7 @@ import io.cairn.certificates.PemFile;
 import io.cairn.certificates.SingleKeyManager;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -94,7 +95,7 @@ public record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
     replace(certificateFile, pem(chain), "rw-r--r--");
   }
 
-  static String pem(List<?> objects) throws IOException {
+  private static byte[] pem(List<?> objects) throws IOException {
     StringWriter text = new StringWriter();
     try (JcaPEMWriter writer = new JcaPEMWriter(text)) {
       for (Object each : objects) {
@@ -103,10 +104,10 @@ public record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
             each instanceof PrivateKey key ? new JcaPKCS8Generator(key, null) : each);
       }
     }
-    return text.toString();
+    return text.toString().getBytes(StandardCharsets.US_ASCII);
   }
 
-  static void replace(Path file, String content, String permissions) throws IOException {
+  static void replace(Path file, byte[] content, String permissions) throws IOException {
     Path next = file.resolveSibling(file.getFileName() + ".new");
     Files.deleteIfExists(next);
     Path created =
@@ -116,7 +117,7 @@ public record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)))
             : Files.createFile(next);
     // The file is synced before the rename, so that a power failure cannot leave it empty.
-    Files.writeString(created, content, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+    Files.write(created, content, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
     PosixFileAttributeView view =
         Files.getFileAttributeView(
             created, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);

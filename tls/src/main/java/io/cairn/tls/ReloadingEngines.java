@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -38,8 +37,7 @@ final class ReloadingEngines implements TlsEngines {
 
   private final EventLog log;
 
-  /** The open connections, if there is a revocation list. Each has its action that closes it. */
-  private final Map<Runnable, SSLSession> connections = new ConcurrentHashMap<>();
+  private final OpenConnections connections;
 
   // Written by the lane, read by every thread that creates an engine. Each engine uses the latest
   // value.
@@ -56,12 +54,13 @@ final class ReloadingEngines implements TlsEngines {
     this.latest = factory.read();
     this.loaded = factory.load(latest);
     this.log = log;
+    this.connections = new OpenConnections(factory.role(), log);
     warnIfExpired();
   }
 
   /**
-   * Reloads the files if they have changed. Either all changes take effect or none do. This method
-   * runs on the lane.
+   * Reloads the files if they have changed, and closes the connections that they refuse. Either all
+   * changes take effect or none do. This method runs on the lane.
    *
    * @return whether new files are in use
    */
@@ -73,7 +72,7 @@ final class ReloadingEngines implements TlsEngines {
         latest = files; // Invalid files are tried and reported only once.
         loaded = factory.load(files);
         log.info("loaded changed TLS files", describe());
-        connections.forEach(this::closeIfRevoked);
+        connections.reloaded(before, loaded);
         warnIfExpired();
       }
       lastWarning = null;
@@ -82,6 +81,7 @@ final class ReloadingEngines implements TlsEngines {
       // after such an exception.
       warnOnce(String.valueOf(e.getMessage()));
     }
+    connections.closeRefused(loaded);
     return !loaded.equals(before);
   }
 
@@ -127,21 +127,15 @@ final class ReloadingEngines implements TlsEngines {
 
   @Override
   public Runnable whenRevoked(SSLSession session, Runnable close) {
-    if (factory.port().revoked().isPresent()) {
-      connections.put(close, session);
-      closeIfRevoked(close, session); // The list may have changed during the handshake.
-    }
-    return () -> connections.remove(close);
+    TlsOptions.Port port = factory.port();
+    boolean canChange = port.revoked().isPresent() || port.authorities().isPresent();
+    return canChange && isVerified() ? connections.add(session, close) : () -> {};
   }
 
-  private void closeIfRevoked(Runnable close, SSLSession session) {
-    if (loaded.isRevoked(session) && connections.remove(close) != null) {
-      log.warn(
-          "closing a connection whose certificate has been revoked",
-          field("role", nameOf(factory.role())),
-          field("remote-host", String.valueOf(session.getPeerHost())));
-      close.run();
-    }
+  private boolean isVerified() {
+    return factory.role() == Role.PEER_CONNECTION
+        ? !factory.port().checks().trustsListeners()
+        : factory.port().demandsCertificates();
   }
 
   /**

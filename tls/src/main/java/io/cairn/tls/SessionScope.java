@@ -11,8 +11,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
@@ -73,16 +71,8 @@ final class SessionScope {
     return Stream.concat(Stream.of(own.validUntil()), ofCa.stream()).min(Comparator.naturalOrder());
   }
 
-  /** Whether the remote side of {@code session} has presented a certificate that is revoked. */
-  boolean isRevoked(SSLSession session) {
-    try {
-      return Stream.of(session.getPeerCertificates())
-          .anyMatch(each ->
-              each instanceof X509Certificate x509
-                  && rules.revoked().contains(x509.getSerialNumber()));
-    } catch (SSLPeerUnverifiedException e) {
-      return false; // The JDK reports a missing certificate by this exception.
-    }
+  PeerTrustManager.Rules rules() {
+    return rules;
   }
 
   /** The CAs at which the remote side's chain may end. */

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.tls.CertificateAuthority.Purpose;
 import java.math.BigInteger;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
 import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.CertificateList;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
@@ -57,5 +59,16 @@ final class CertificateAuthorityTest {
     issued.write(certificate, key);
     assertThat(ca.isDue(certificate, key, List.of())).isFalse();
     assertThat(withSha1.isDue(certificate, key, List.of())).isTrue();
+  }
+
+  @Test
+  void revocationListIsDerWithTheExtensionsOfRfc5280() throws Exception {
+    Path file = directory.resolve("list");
+
+    CertificateAuthority.create("ca", 10).revoke(List.of(BigInteger.TEN), file);
+
+    var list = CertificateList.getInstance(Files.readAllBytes(file));
+    assertThat(list.getTBSCertList().getExtensions().getNonCriticalExtensionOIDs())
+        .containsExactly(Extension.authorityKeyIdentifier, Extension.cRLNumber);
   }
 }

@@ -8,17 +8,24 @@ import static org.assertj.core.api.InstanceOfAssertFactories.DOUBLE;
 import io.cairn.certificates.PemFile;
 import io.cairn.conformancetests.tls.EnginePair;
 import io.cairn.spi.metrics.MetricSink;
+import io.cairn.spi.tls.TlsEngines;
 import io.cairn.spi.tls.TlsProvider.Role;
+import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -89,8 +96,8 @@ final class ReloadingEnginesTest {
   void revocationListThatIsCutOffIsRefused() throws Exception {
     FORMER.revoke(List.of(BigInteger.ONE), files.revoked());
     NEXT.revoke(List.of(BigInteger.TWO), folder.resolve("second"));
-    String first = Files.readString(files.revoked());
-    String second = Files.readString(folder.resolve("second"));
+    String first = asPem(files.revoked());
+    String second = asPem(folder.resolve("second"));
 
     for (int length = "-----B".length(); length < second.indexOf("-----END"); length++) {
       PemFile cut = new PemFile(files.revoked(), first + second.substring(0, length));
@@ -100,6 +107,74 @@ final class ReloadingEnginesTest {
     Files.writeString(files.revoked(), joined, StandardCharsets.UTF_16);
     assertThat(PemFile.read(files.revoked()).revokedSerials())
         .containsExactly(BigInteger.ONE, BigInteger.TWO);
+  }
+
+  private static String asPem(Path list) throws IOException {
+    return "-----BEGIN X509 CRL-----\n%s\n-----END X509 CRL-----\n"
+        .formatted(Base64.getMimeEncoder().encodeToString(Files.readAllBytes(list)));
+  }
+
+  @Test
+  void joinedListsInDerAreReadWholeOrRefused() throws Exception {
+    Path file = files.revoked();
+    FORMER.revoke(List.of(BigInteger.ONE), file);
+    NEXT.revoke(List.of(BigInteger.TWO), folder.resolve("second"));
+    String first = PemFile.read(file).content();
+    String second = PemFile.read(folder.resolve("second")).content();
+
+    assertThat(new PemFile(file, first + second).revokedSerials())
+        .containsExactly(BigInteger.ONE, BigInteger.TWO);
+    assertThatThrownBy(new PemFile(file, asPem(file) + second)::revokedSerials)
+        .hasMessageContaining("mixes");
+    for (int length = 1; length < second.length(); length++) {
+      PemFile cut = new PemFile(file, first + second.substring(0, length));
+      assertThatThrownBy(cut::revokedSerials).as("%d", length).isInstanceOf(IOException.class);
+    }
+  }
+
+  @Test
+  void removedCaLosesItsConnectionsInBothDirections() throws Exception {
+    files.trust(FORMER, NEXT);
+    scheduler.step();
+    List<String> closed = new ArrayList<>();
+    for (Role role : List.of(Role.PEER_LISTENER, Role.PEER_CONNECTION)) {
+      TlsEngines engines = provider.open(role);
+      var _ = engines.whenRevoked(sessionWith(former, role), () -> closed.add("former " + role));
+      var _ = engines.whenRevoked(sessionWith(next, role), () -> closed.add("next " + role));
+    }
+    files.write(NEXT, FORMER, NEXT);
+    scheduler.step();
+    assertThat(closed).isEmpty();
+
+    files.trust(NEXT);
+    scheduler.step();
+
+    assertThat(closed).containsExactly("former PEER_LISTENER", "former PEER_CONNECTION");
+  }
+
+  @Test
+  void handshakeThatEndsAfterTheRemovalOfItsCaIsClosedToo() throws Exception {
+    SSLSession session = sessionWith(former, Role.PEER_LISTENER);
+    files.trust(NEXT);
+    scheduler.step();
+    AtomicInteger closings = new AtomicInteger();
+
+    var _ = provider.open(Role.PEER_LISTENER).whenRevoked(session, closings::incrementAndGet);
+    scheduler.step();
+    scheduler.step();
+
+    assertThat(closings).hasValue(1);
+  }
+
+  /** Connects with {@code other}, and returns the session of the side that has {@code role}. */
+  private SSLSession sessionWith(PemTlsProvider other, Role role) throws Exception {
+    boolean listens = role == Role.PEER_LISTENER;
+    SSLEngine dialer =
+        (listens ? other : provider).open(Role.PEER_CONNECTION).engine("localhost", 1);
+    SSLEngine listener =
+        (listens ? provider : other).open(Role.PEER_LISTENER).engine("127.0.0.1", 1);
+    assertThat(new EnginePair(dialer, listener).exchange("hello")).isEqualTo("hello");
+    return (listens ? listener : dialer).getSession();
   }
 
   @Test

@@ -125,5 +125,10 @@ record WrongTls(TlsFixture right, Flaw flaw) implements TlsFixture {
           ? Optional.of(new TlsIdentity("root", List.of()))
           : engines.identify(session);
     }
+
+    @Override
+    public Runnable whenRevoked(SSLSession session, Runnable close) {
+      return engines.whenRevoked(session, close);
+    }
   }
 }

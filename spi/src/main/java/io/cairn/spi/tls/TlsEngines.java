@@ -33,14 +33,12 @@ public interface TlsEngines {
   Optional<TlsIdentity> identify(SSLSession session);
 
   /**
-   * Runs {@code close}, on any thread, if the remote side's certificate is revoked (K7). A provider
-   * that wraps another must pass this call on. By default, the connection continues.
+   * Runs {@code close}, on any thread, if the remote side's certificate is revoked or its CA is
+   * removed (K7). A provider that wraps another must pass this call on.
    *
    * @param session the session of an engine created here, after the handshake
    * @param close closes the connection without blocking; a new object for each connection
    * @return what the caller runs when the connection has closed
    */
-  default Runnable whenRevoked(SSLSession session, Runnable close) {
-    return () -> {};
-  }
+  Runnable whenRevoked(SSLSession session, Runnable close);
 }

@@ -28,8 +28,8 @@
  *   <li>K6 {@code identify} returns names only from a certificate that was verified in the
  *       handshake.
  *   <li>K7 Renewed certificates, keys and CAs apply to engines created afterwards; existing
- *       connections continue, unless their certificate is revoked. Invalid material is ignored, and
- *       the previous material stays in use.
+ *       connections continue, unless their certificate is revoked or its CA is removed. Invalid
+ *       material is ignored, and the previous material stays in use.
  * </ul>
  *
  * <p>Start reading at {@link io.cairn.spi.tls.TlsProvider}. This package knows no transport.

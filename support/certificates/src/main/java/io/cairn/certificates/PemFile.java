@@ -55,6 +55,9 @@ public record PemFile(Path path, String content) {
       Pattern.compile("-----B(E|EG|EGI|EGIN[^-\\n]*+-{0,4})?\\z");
   private static final Pattern CERTIFICATE = Pattern.compile("(X509 )?CERTIFICATE");
 
+  /** A tag that every list in DER has, and no text. */
+  private static final char DER_OBJECT_IDENTIFIER = 6;
+
   public static PemFile read(Path path) throws IOException {
     return read(path, "'" + path + "'");
   }
@@ -169,6 +172,9 @@ public record PemFile(Path path, String content) {
       List<CRL> lists = new ArrayList<>();
       // The JDK would read PEM too, but takes a list that is cut off for the end of the file.
       List<MatchResult> blocks = wholeBlocks();
+      if (!blocks.isEmpty() && secret().text().indexOf(DER_OBJECT_IDENTIFIER) >= 0) {
+        throw unusable("it mixes PEM and DER; convert all lists to one form", null);
+      }
       for (MatchResult block : blocks) {
         byte[] der = decode(block);
         if (block.group(1).matches("X509 CRL|PKCS7")) {

@@ -55,6 +55,11 @@ final class TlsGateTest {
     public Optional<TlsIdentity> identify(SSLSession session) {
       return Optional.empty();
     }
+
+    @Override
+    public Runnable whenRevoked(SSLSession session, Runnable close) {
+      throw new AssertionError("no handshake was expected to succeed");
+    }
   }
 
   private EmbeddedChannel connect(Security security) {

@@ -45,6 +45,11 @@ final class TlsHandshakeTest {
     public Optional<TlsIdentity> identify(SSLSession session) {
       throw new IllegalStateException("unreadable names");
     }
+
+    @Override
+    public Runnable whenRevoked(SSLSession session, Runnable close) {
+      throw new AssertionError("no handshake was expected to succeed");
+    }
   }
 
   @Test
