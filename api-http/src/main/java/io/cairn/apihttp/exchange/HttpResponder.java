@@ -26,6 +26,7 @@ import io.netty.channel.Channel;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
@@ -365,6 +366,10 @@ public final class HttpResponder implements ResponseClient {
 
   private HttpHeaders headers(String contentType, HttpHeaders more) {
     HttpHeaders headers = new DefaultHttpHeaders().add(common).add(more);
+    // A cache would keep values on its disk, and could give them to another user.
+    if (OriginPolicy.onlyReads(request) && !headers.contains(HttpHeaderNames.CACHE_CONTROL)) {
+      headers.set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE);
+    }
     return contentType.isEmpty() ? headers : headers.set(HttpHeaderNames.CONTENT_TYPE, contentType);
   }
 }

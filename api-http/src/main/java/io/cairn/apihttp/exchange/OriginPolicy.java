@@ -3,6 +3,7 @@ package io.cairn.apihttp.exchange;
 
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
@@ -12,6 +13,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which web pages may use the store: those of the members, and those that {@code --cors}
@@ -27,6 +29,9 @@ public final class OriginPolicy {
 
   /** The paths at which a GET can return keys, or the console that asks for them. */
   private static final Pattern DATA_PATH = Pattern.compile("/(kv|console|plugins)\\b");
+
+  /** A list of methods or header names that fits into the one frame of a response's headers. */
+  private static final Pattern TOKENS = Pattern.compile("\\w[\\w!#$%&'*+.^`|~, -]{0,4000}(?<! )");
 
   private final Set<String> origins;
   private final Set<String> hosts;
@@ -57,17 +62,36 @@ public final class OriginPolicy {
   }
 
   /**
-   * Whether a request without TLS may use its host name. A browser sends {@code Origin} with every
-   * request but a GET or HEAD. Without a list of hosts, other requests may use any name, so that
-   * etcd's clients and probes need no option.
+   * Whether a request without TLS may use its host name. Without a list of hosts, only a request
+   * that may come from a rebinding page is restricted, so that etcd's clients and probes need no
+   * option.
    */
   boolean allowsHost(HttpRequest request, String path) {
-    boolean onlyReads =
-        request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD);
-    boolean mayServePage =
-        request.headers().contains(HttpHeaderNames.ORIGIN)
-            || (onlyReads && DATA_PATH.matcher(path).lookingAt());
-    return (hosts.isEmpty() && !mayServePage) || isOwnHost(hostOf(request));
+    return isOpen
+        || (hosts.isEmpty() && !mayBeRebound(request, path))
+        || isOwnHost(hostOf(request));
+  }
+
+  /** A browser sends {@code Origin} with every request but a GET or HEAD. */
+  private boolean mayBeRebound(HttpRequest request, String path) {
+    String origin = request.headers().get(HttpHeaderNames.ORIGIN);
+    return origin == null
+        ? onlyReads(request) && DATA_PATH.matcher(path).lookingAt()
+        : !isListed(origin) && !isWebSocketOfProgram(request.headers());
+  }
+
+  /**
+   * Libraries for WebSockets send {@code Origin} too. A page can neither set {@code Upgrade}, nor
+   * remove the headers with which its browser describes itself in a handshake.
+   */
+  private static boolean isWebSocketOfProgram(HttpHeaders headers) {
+    return headers.contains(HttpHeaderNames.UPGRADE, HttpHeaderValues.WEBSOCKET, true)
+        && !headers.contains(HttpHeaderNames.USER_AGENT)
+        && !headers.contains(HttpHeaderNames.ACCEPT_LANGUAGE);
+  }
+
+  static boolean onlyReads(HttpRequest request) {
+    return request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD);
   }
 
   private boolean isOwnHost(String host) {
@@ -121,10 +145,11 @@ public final class OriginPolicy {
   /** The headers that tell a browser which pages may read the response to {@code request}. */
   HttpHeaders responseHeaders(HttpRequest request) {
     HttpHeaders headers = new DefaultHttpHeaders();
-    headers.set("Access-Control-Allow-Methods", "POST, GET, OPTIONS, PUT, DELETE");
+    String method = request.headers().get(HttpHeaderNames.ACCESS_CONTROL_REQUEST_METHOD);
+    String names = request.headers().get(HttpHeaderNames.ACCESS_CONTROL_REQUEST_HEADERS);
+    headers.set("Access-Control-Allow-Methods", askedOr(method, "POST, GET, OPTIONS, PUT, DELETE"));
     headers.set(
-        "Access-Control-Allow-Headers",
-        "accept, content-type, authorization, if-match, if-none-match, range");
+        "Access-Control-Allow-Headers", askedOr(names, "accept, content-type, authorization"));
     headers.set("Access-Control-Expose-Headers", "etag, content-range");
     if (isOpen) {
       return headers.set("Access-Control-Allow-Origin", ANY);
@@ -136,5 +161,10 @@ public final class OriginPolicy {
     // A page that loads a value as a script or an image sends no Origin.
     headers.set("Cross-Origin-Resource-Policy", "same-origin");
     return headers.set(HttpHeaderNames.VARY, "Origin");
+  }
+
+  /** The origin alone decides what a page may do, so a preflight is allowed what it asks for. */
+  private static String askedOr(@Nullable String asked, String otherwise) {
+    return asked != null && TOKENS.matcher(asked).matches() ? asked : otherwise;
   }
 }

@@ -94,7 +94,7 @@ public record KeyEndpoints(GatewayServices services, Gateway gateway, JsonRender
             return;
           }
           KeyValue kv = found.getKvs(0);
-          String tag = KeyConditions.tag(kv.getModRevision());
+          String tag = KeyConditions.tag(kv);
           HttpHeaders headers = new DefaultHttpHeaders().set(HttpHeaderNames.ETAG, tag);
           if (tag.equals(request.headers().get(HttpHeaderNames.IF_NONE_MATCH))) {
             response.send(HttpResponseStatus.NOT_MODIFIED, "", new byte[0], headers);
@@ -139,7 +139,7 @@ public record KeyEndpoints(GatewayServices services, Gateway gateway, JsonRender
     return run(
         request,
         response,
-        calls -> calls.txn(KeyConditions.guard(request, key, deletion)),
+        calls -> KeyConditions.of(request).apply(calls, key, deletion),
         done -> {
           if (!done.getSucceeded()) {
             conditionFailed(response, done);

@@ -30,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 final class KeyWrite implements Exchange {
   private final StoreCalls calls;
   private final ByteString key;
-  private final HttpRequest request;
+  private final KeyConditions conditions;
   private final HttpResponder response;
   private final long ttlSeconds;
   private final int bytesMax;
@@ -40,10 +40,9 @@ final class KeyWrite implements Exchange {
   KeyWrite(GatewayServices services, ByteString key, HttpRequest request, HttpResponder response) {
     this.calls = new StoreCalls(services, request, response);
     this.key = key;
-    this.request = request;
     this.response = response;
     this.ttlSeconds = KeyQuery.ttlSeconds(request);
-    KeyConditions.check(request);
+    this.conditions = KeyConditions.of(request);
     this.bytesMax = services.messageBytesMax();
     this.memory = new BodyMemory(services, request, response, bytesMax, this::refuse);
   }
@@ -63,16 +62,19 @@ final class KeyWrite implements Exchange {
     value.write(bytes, 0, bytes.length);
     if (last) {
       memory.complete();
+      ByteString whole = value.toByteString();
+      value = ByteString.newOutput();
+      int checksum = KeyConditions.checksum(whole);
       // Do not keep the reservation until the client has read the response, which it may never do.
-      response.when(write().whenComplete((_, _) -> memory.release()), this::respond);
+      response.when(
+          write(whole).whenComplete((_, _) -> memory.release()), done -> respond(done, checksum));
     } else {
       memory.grow(value.size(), value.size() + value.size() / 2L); // The buffer grows by 50%.
     }
   }
 
-  private CompletableFuture<TxnResponse> write() {
-    PutRequest.Builder put = PutRequest.newBuilder().setKey(key).setValue(value.toByteString());
-    value = ByteString.newOutput();
+  private CompletableFuture<TxnResponse> write(ByteString whole) {
+    PutRequest.Builder put = PutRequest.newBuilder().setKey(key).setValue(whole);
     if (ttlSeconds == 0) {
       return put(put);
     }
@@ -104,7 +106,7 @@ final class KeyWrite implements Exchange {
 
   private CompletableFuture<TxnResponse> put(PutRequest.Builder put) {
     RequestOp change = RequestOp.newBuilder().setRequestPut(put).build();
-    return calls.txn(KeyConditions.guard(request, key, change));
+    return conditions.apply(calls, key, change);
   }
 
   /** Revokes a lease that has no key. If that fails, the lease expires by itself. */
@@ -115,14 +117,16 @@ final class KeyWrite implements Exchange {
         LeaseRevokeResponse.getDefaultInstance());
   }
 
-  private void respond(TxnResponse done) {
+  private void respond(TxnResponse done, int checksum) {
     if (done.getSucceeded()) {
       response.send(
           HttpResponseStatus.NO_CONTENT,
           "",
           new byte[0],
           new DefaultHttpHeaders()
-              .set(HttpHeaderNames.ETAG, KeyConditions.tag(done.getHeader().getRevision())));
+              .set(
+                  HttpHeaderNames.ETAG,
+                  KeyConditions.tag(done.getHeader().getRevision(), checksum)));
     } else {
       KeyEndpoints.conditionFailed(response, done);
     }

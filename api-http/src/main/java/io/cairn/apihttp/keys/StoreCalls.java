@@ -122,7 +122,6 @@ final class StoreCalls implements Exchange {
           if (!wasTooLarge || completed || request.getLimit() <= 1) {
             return CompletableFuture.failedFuture(failure);
           }
-          // The next call would otherwise wait for the memory of this one.
           releaseResults();
           return page(request.toBuilder().setLimit(Math.ceilDiv(request.getLimit(), 4)).build());
         });
@@ -146,7 +145,8 @@ final class StoreCalls implements Exchange {
     releaseResults();
   }
 
-  private void releaseResults() {
+  /** Releases the memory of earlier results, for which the next call might otherwise wait. */
+  void releaseResults() {
     responded.forEach(call -> call.listener.onComplete());
     responded.clear();
   }

@@ -4,12 +4,8 @@ package io.cairn.apihttp.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
 import io.cairn.apihttp.exchange.ApiError;
-import io.cairn.apiprotos.etcdserverpb.Compare;
 import io.cairn.apiprotos.etcdserverpb.Compare.CompareResult;
-import io.cairn.apiprotos.etcdserverpb.RequestOp;
-import io.cairn.apiprotos.etcdserverpb.TxnRequest;
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
@@ -19,19 +15,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class KeyConditionsTest {
-  private static final ByteString KEY = ByteString.copyFromUtf8("a");
-
   private final HttpRequest request =
       new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.PUT, "/kv/a");
 
-  private TxnRequest guard() {
-    return KeyConditions.guard(request, KEY, RequestOp.getDefaultInstance());
-  }
-
   @Test
   void changeWithoutConditionComparesNothing() {
-    assertThat(guard().getCompareList()).isEmpty();
-    assertThat(guard().getSuccessCount()).isEqualTo(1);
+    assertThat(KeyConditions.of(request).result()).isNull();
   }
 
   @ParameterizedTest
@@ -45,19 +34,14 @@ final class KeyConditionsTest {
       String header, String tag, CompareResult result, long revision) {
     request.headers().set(header, tag);
 
-    assertThat(guard().getCompareList())
-        .singleElement()
-        .returns(KEY, Compare::getKey)
-        .returns(result, Compare::getResult)
-        .returns(revision, Compare::getModRevision);
-    assertThat(guard().getFailure(0).getRequestRange().getKey()).isEqualTo(KEY);
+    assertThat(KeyConditions.of(request)).isEqualTo(new KeyConditions(result, revision, null));
   }
 
   @Test
   void tagThatIsNoRevisionIsRefused() {
     request.headers().set("If-Match", "W/\"7\"");
 
-    assertThatThrownBy(this::guard)
+    assertThatThrownBy(() -> KeyConditions.of(request))
         .isInstanceOf(ApiError.Failure.class)
         .hasMessageContainingAll("entity tag", "W/\"7\"");
   }

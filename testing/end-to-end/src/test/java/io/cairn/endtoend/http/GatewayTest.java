@@ -218,7 +218,9 @@ final class GatewayTest {
   void longMessageOfAStreamIsOneChunk() throws Exception {
     String tag =
         server.put("/kv/chunk", "x".repeat(200_000)).headers().firstValue("etag").orElseThrow();
-    String create = "{\"create_request\":{\"key\":\"Y2h1bms=\",\"start_revision\":" + tag + "}}";
+    String revision = tag.replaceAll("\"|-.*", "");
+    String create =
+        "{\"create_request\":{\"key\":\"Y2h1bms=\",\"start_revision\":" + revision + "}}";
     URI url = server.request("/").build().uri();
 
     try (Socket socket = new Socket(url.getHost(), url.getPort())) {

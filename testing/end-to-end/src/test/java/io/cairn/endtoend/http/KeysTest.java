@@ -112,6 +112,39 @@ final class KeysTest {
   }
 
   @Test
+  void tagOfAnotherStoreMatchesNothing(@TempDir Path one, @TempDir Path two) throws Exception {
+    String tag;
+    try (HttpServer former = HttpServer.start(one, "--log-level=error")) {
+      tag = former.put("/kv/a", "former").headers().firstValue("etag").orElseThrow();
+    }
+    try (HttpServer next = HttpServer.start(two, "--log-level=error")) {
+      next.put("/kv/a", "next");
+
+      var part = next.request("/kv/a").headers("If-Range", tag, "Range", "bytes=1-");
+      assertThat(next.send(part).body()).isEqualTo("next");
+      var again = next.request("/kv/a").header("If-None-Match", tag);
+      assertThat(next.send(again).body()).isEqualTo("next");
+      var deletion = next.request("/kv/a").header("If-Match", tag).DELETE();
+      assertThat(next.send(deletion).statusCode()).isEqualTo(412);
+      assertThat(next.put("/kv/a", "edited", "If-Match", tag).statusCode()).isEqualTo(412);
+      assertThat(next.put("/kv/a", "edited", "If-Match", tag.replaceAll("-\\w+", "")).statusCode())
+          .as("both stores have used the same revision")
+          .isEqualTo(204);
+    }
+  }
+
+  @Test
+  void cachesMayKeepNeitherValuesNorLists() throws Exception {
+    server.put("/kv/private", "x");
+
+    for (String path : List.of("/kv/private", "/kv/absent", "/kv?prefix=private")) {
+      assertThat(server.get(path).headers().allValues("cache-control")).containsExactly("no-store");
+    }
+    assertThat(server.get("/console/").headers().allValues("cache-control"))
+        .containsExactly("no-cache");
+  }
+
+  @Test
   void keyWithTimeToLiveHangsOnALease() throws Exception {
     server.put("/kv/short?ttl=5m", "x");
 
@@ -177,10 +210,16 @@ final class KeysTest {
   @Test
   void pagesOfOtherSitesMayMakeConditionalRequests() throws Exception {
     var allowed =
-        server.send(server.request("/kv/shared").method("OPTIONS", BodyPublishers.noBody()));
+        server.send(
+            server
+                .request("/kv/shared")
+                .header("Access-Control-Request-Method", "PATCH")
+                .header("Access-Control-Request-Headers", "if-match,last-event-id")
+                .method("OPTIONS", BodyPublishers.noBody()));
 
-    assertThat(allowed.headers().firstValue("access-control-allow-headers").orElse(""))
-        .contains("if-match", "if-none-match", "range");
+    assertThat(allowed.headers().map())
+        .containsEntry("access-control-allow-methods", List.of("PATCH"))
+        .containsEntry("access-control-allow-headers", List.of("if-match,last-event-id"));
     assertThat(allowed.headers().firstValue("access-control-expose-headers").orElse(""))
         .contains("etag");
   }
@@ -219,7 +258,12 @@ final class KeysTest {
     server.put("/kv/news/a", "1");
     server.put("/kv/news/a", "2");
     String revision =
-        server.get("/kv/news/a").headers().firstValue("etag").orElseThrow().replace("\"", "");
+        server
+            .get("/kv/news/a")
+            .headers()
+            .firstValue("etag")
+            .orElseThrow()
+            .replaceAll("\"|-.*", "");
     long before = Long.parseLong(revision) - 1;
 
     HttpResponse<Stream<String>> events =

@@ -89,8 +89,13 @@ final class OriginsTest {
         assertThat(sendTo(server, host, request, "")).startsWith("HTTP/1.1 421 ");
       }
       assertThat(sendTo(server, host, FORM, origin)).startsWith("HTTP/1.1 421 ");
-      assertThat(sendTo(server, host, "GET /v3/watch", origin + WEB_SOCKET))
-          .startsWith("HTTP/1.1 421 ");
+      for (String browser : List.of("User-Agent: Mozilla/5.0\r\n", "Accept-Language: en\r\n")) {
+        assertThat(sendTo(server, host, "GET /v3/watch", origin + WEB_SOCKET + browser))
+            .startsWith("HTTP/1.1 421 ");
+      }
+      assertThat(sendTo(server, host, "GET /version", origin + WEB_SOCKET))
+          .as("the headers of Python's websocket-client")
+          .startsWith("HTTP/1.1 200 ");
       for (String request : List.of(FORM, "GET /health", "GET /version", "GET /metrics")) {
         assertThat(sendTo(server, host, request, "")).startsWith("HTTP/1.1 200 ");
       }
@@ -100,6 +105,14 @@ final class OriginsTest {
       assertThat(send(server, FORM, "Origin: http://m1.example:2379\r\n"))
           .as("the console of a member")
           .contains("HTTP/1.1 200 ", "Access-Control-Allow-Origin: http://m1.example:2379");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--cors=*", "--cors=http://localhost:8080"})
+  void admittedPageMayUseAnyHostName(String option) throws Exception {
+    try (HttpServer server = HttpServer.start(folder, "--log-level=error", option)) {
+      assertThat(sendTo(server, "store.example", FORM, OTHER)).startsWith("HTTP/1.1 200 ");
     }
   }
 
