@@ -104,7 +104,8 @@ final class CredentialChainTest {
   @Test
   void rejectedCredentialsAreReplacedBeforeTheirEnd() throws IOException {
     AtomicInteger issued = new AtomicInteger();
-    HttpServer sts = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+    HttpServer sts =
+        HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
     sts.createContext(
         "/",
         exchange -> {

@@ -5,6 +5,11 @@ import {takeOver} from './owner.js';
 
 const TOKEN = 'cairn-token';
 const USER = 'cairn-user';
+const UNENDED = 'cairn-unended';
+
+/** These turn a login request into the beginning or the end of a session. `ConsoleSessions` of the server has the same strings. */
+const NEW_SESSION = 'new-session';
+const END_SESSION = {name: '', password: 'end-session'};
 
 /** A larger response could stall the page, so it is read only when the user asks for it. */
 const RESPONSE_BYTES_MAX = 1000000;
@@ -13,6 +18,7 @@ const RESPONSE_BYTES_MAX = 1000000;
 const PATH_KEY_BYTES_MAX = 20000;
 
 const WRITE_MILLIS_MAX = 30000;
+const LOGOUT_MILLIS_MAX = 5000;
 
 /** The gRPC codes of a request that the store has refused. After any other error, a write may have been applied. */
 const REFUSALS = [3, 5, 6, 7, 8, 9, 11, 12, 16];
@@ -84,12 +90,32 @@ export function needsLogin() {
 
 /** Logs in. The window receives the event `session`, as it does when a session ends, or `stranger` if the user inherits nothing. */
 export async function logIn(name, password) {
-  const {token} = await call('auth/authenticate', {name, password}, {needsLeader: true});
+  const {token} = await authenticate(NEW_SESSION, {name, password});
   const inherits = takeOver(name, await rolesOf(name, token));
   sessionStorage.setItem(TOKEN, token);
   sessionStorage.setItem(USER, name);
+  sessionStorage.removeItem(UNENDED);
   loginRequired = false;
   dispatchEvent(new Event(inherits ? 'session' : 'stranger'));
+}
+
+async function authenticate(token, request, options) {
+  const headers = {Authorization: token, 'Content-Type': 'application/json'};
+  const response = await send('', '/v3/auth/authenticate', {method: 'POST', headers, body: JSON.stringify(request), needsLeader: true, ...options});
+  return parsed(await connected(response.text()), response);
+}
+
+/** Makes all members refuse the present token. `hasUnendedSession` reports a failure, also after the document is loaded again. */
+export async function endSession() {
+  sessionStorage.setItem(UNENDED, 'true');
+  const options = {keepalive: true, signal: AbortSignal.timeout(LOGOUT_MILLIS_MAX)};
+  if (await authenticate(sessionStorage.getItem(TOKEN), END_SESSION, options).then(() => true, () => false)) {
+    sessionStorage.removeItem(UNENDED);
+  }
+}
+
+export function hasUnendedSession() {
+  return sessionStorage.getItem(UNENDED) !== null;
 }
 
 /** The store does not have the roles of an account that a plugin has verified, and refuses the request. */
@@ -127,7 +153,7 @@ async function send(member, path, {headers, needsLeader, ...options}) {
   const token = sessionStorage.getItem(TOKEN);
   const sent = fetch(member + path, {
     ...options,
-    headers: {...headers, ...token && {Authorization: token}, ...needsLeader && {'Grpc-Metadata-Hasleader': 'true'}},
+    headers: {...token && {Authorization: token}, ...headers, ...needsLeader && {'Grpc-Metadata-Hasleader': 'true'}},
   });
   const response = await connected(sent, 'The member does not respond.');
   if (response.ok) {

@@ -2,7 +2,7 @@
 
 import {accessPage} from './access.js';
 import {arrive, go, here} from './address.js';
-import {checkAuthentication, logOut, needsLogin, user} from './api.js';
+import {checkAuthentication, endSession, logOut, needsLogin, user} from './api.js';
 import {changesPage} from './changes.js';
 import {diagnose, verdict} from './diagnosis.js';
 import {ask, closeIdleDialogs, hasBusyDialog, showDialogs} from './dialog.js';
@@ -81,12 +81,13 @@ async function show() {
   checkAuthentication();
 }
 
-/** Loads the document again, which removes everything that a user has seen or typed. */
-function forgetUser() {
+/** Loads the document again, which removes everything that a user has seen or typed. It stays blank until `pending` ends. */
+async function forgetUser(pending) {
   removeEventListener('beforeunload', protectText);
   left.abort();
   document.body.replaceChildren();
   forgetCluster();
+  await pending;
   location.reload();
 }
 
@@ -100,9 +101,10 @@ function showSession() {
   const leave = async () => {
     const discards = {text: 'The transaction that you have typed will be discarded.', act: () => true, danger: true};
     if (!hasUnsentTransaction() || await ask('Log out', [], 'Log out', discards)) {
+      const ending = endSession();
       logOut();
       disown();
-      forgetUser();
+      await forgetUser(ending);
     }
   };
   update(document.getElementById('session'), user() === null ? '' : el('button', {onclick: leave}, `Log out ${user()}`));
@@ -120,7 +122,7 @@ addEventListener('hashchange', () => {
   show();
 });
 addEventListener('beforeunload', protectText);
-addEventListener('stranger', forgetUser);
+addEventListener('stranger', () => forgetUser());
 // Back can bring a document out of the browser's cache after the tab has changed its owner.
 addEventListener('pageshow', () => turn() !== loadedInTurn && forgetUser());
 addEventListener('session', () => {

@@ -1,11 +1,14 @@
 // The login page.
 
-import {logIn} from './api.js';
+import {hasUnendedSession, logIn} from './api.js';
 import {absence} from './diagnosis.js';
 import {hasBusyDialog} from './dialog.js';
 import {outage} from './monitor.js';
 import {el, field, form, quiet, update} from './page.js';
 import {hasUnsentTransaction} from './transaction.js';
+
+const UNENDED = 'This tab has discarded its token, but the cluster has not confirmed the logout. A copy of the token may work until it expires, '
+  + 'or until the password is changed.';
 
 function outageView(signal) {
   const view = el('div', {class: 'health', 'aria-live': 'polite'});
@@ -21,7 +24,7 @@ function outageView(signal) {
 }
 
 export function loginPage(_, signal) {
-  const message = el('p', {class: 'bad', role: 'alert'});
+  const message = el('p', {class: 'bad', role: 'alert'}, hasUnendedSession() ? UNENDED : '');
   const send = (data) => {
     message.textContent = '';
     return logIn(data.get('name'), data.get('password')).catch((error) => {

@@ -9,12 +9,18 @@ package io.cairn.authrbac.login;
  *
  * @param passwordCache recently verified passwords
  * @param passwordQueue passwords that wait to be checked or hashed
- * @param tokens the tokens of this cluster: simple tokens, or the cache and queue for signed tokens
+ * @param simpleTokens the simple tokens of this cluster
+ * @param signedTokens the cache and queue for the signed tokens of this cluster
  * @param issuerTokens the cache and queue for the tokens of an OpenID Connect issuer
  * @param issuerKeyQueue requests that wait for the keys of that issuer
  */
 record LoginMemory(
-    long passwordCache, long passwordQueue, long tokens, long issuerTokens, long issuerKeyQueue) {
+    long passwordCache,
+    long passwordQueue,
+    long simpleTokens,
+    long signedTokens,
+    long issuerTokens,
+    long issuerKeyQueue) {
   /**
    * The maximum memory for logins and tokens. It is enough for 150,000 simple tokens. Finding
    * expired entries requires a full scan, so the number of entries must be bounded.
@@ -23,8 +29,11 @@ record LoginMemory(
 
   static LoginMemory of(LoginOptions options) {
     long part = Math.min(BYTES_MAX, options.heapBytes() / 64) / 32;
+    long tokens = (options.issuer().isPresent() ? 9 : 20) * part;
+    // Beside signed tokens, only the console's sessions are simple.
+    long simple = options.tokens() instanceof LoginOptions.TokenKind.Jwt ? part : tokens;
     return options.issuer().isPresent()
-        ? new LoginMemory(part, 6 * part, 9 * part, 9 * part, 2 * part)
-        : new LoginMemory(part, 6 * part, 20 * part, 0, 0);
+        ? new LoginMemory(part, 6 * part, simple, tokens - simple, 9 * part, 2 * part)
+        : new LoginMemory(part, 6 * part, simple, tokens - simple, 0, 0);
   }
 }

@@ -2,6 +2,7 @@
 package io.cairn.authrbac.login;
 
 import io.cairn.authrbac.state.IssuedTokens;
+import io.cairn.authrbac.state.Logout;
 import io.cairn.spi.auth.AccessDirectory;
 import io.cairn.spi.auth.AccessView;
 import io.cairn.spi.auth.Identity;
@@ -11,6 +12,7 @@ import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.internal.ConsoleSessions;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
@@ -33,6 +35,10 @@ import org.jspecify.annotations.Nullable;
 public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens {
   private final Tokens tokens;
   private final SimpleTokens simple;
+
+  /** Issues the console's tokens. A signed token could not be ended by a logout. */
+  private final Tokens sessions;
+
   private final Passwords passwords;
   private final @Nullable IssuerTokens issued;
   private final @Nullable PluginLogins plugins;
@@ -57,8 +63,13 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
           case LoginOptions.TokenKind.None _ -> new NoTokens();
           case LoginOptions.TokenKind.Simple _ -> simple;
           case LoginOptions.TokenKind.Jwt jwt ->
-              new JwtTokens(jwt, LoginMemory.of(options).tokens(), scheduler, time);
+              new JwtTokens(jwt, LoginMemory.of(options).signedTokens(), scheduler, time);
         };
+    this.sessions =
+        options.tokens() instanceof LoginOptions.TokenKind.Jwt jwt
+                && jwt.key().signing().isPresent()
+            ? simple
+            : tokens;
     this.plugins = plugins.isEmpty() ? null : plugins;
     this.passwords = new Passwords(options, scheduler, time, secrets);
     this.issued =
@@ -82,7 +93,7 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
       CompletableFuture<Identity> foreign =
           issued == null ? null : issued.identify(caller, token, users);
       CompletableFuture<Identity> identity =
-          foreign != null ? foreign : tokens.identify(caller, token, users);
+          foreign != null ? foreign : kindOf(token).identify(caller, token, users);
       return identity.state() == Future.State.SUCCESS
           ? identity
           : identity.exceptionallyCompose(failure -> explained(caller, failure));
@@ -99,18 +110,26 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
   @Override
   public long issuedAt(Caller caller) {
     String token = caller.token();
-    return token == null ? 0 : tokens.issuedAt(token);
+    return token == null ? 0 : kindOf(token).issuedAt(token);
+  }
+
+  private Tokens kindOf(String token) {
+    return tokens instanceof JwtTokens && simple.issuedAt(token) != 0 ? simple : tokens;
   }
 
   @Override
   public CompletionStage<Login> login(
       Caller caller, AuthRequest.Authenticate request, AccessDirectory users) {
+    if (request.equals(ConsoleSessions.LOGOUT)) {
+      return simple.logOut(caller.token());
+    }
+    Tokens kind = ConsoleSessions.isWantedBy(caller) ? sessions : tokens;
     String name = request.name();
     UserRecord user = users.findUser(name);
     if (user != null || plugins == null) {
       return passwords
           .check(caller, name, user, request.password())
-          .thenApply(_ -> tokens.issue(name, users));
+          .thenApply(_ -> kind.issue(name, users));
     }
     return plugins
         .check(caller, name, request.password(), passwords.fingerprint(name, request.password()))
@@ -120,7 +139,7 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
           if (users.findUser(account.user()) != null) {
             throw new StoreException(new Reason.AuthenticationFailed());
           }
-          return tokens.issue(account, users);
+          return kind.issue(account, users);
         });
   }
 
@@ -132,6 +151,11 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
   @Override
   public void issued(String fingerprint, long index, UserRecord user) {
     simple.issued(fingerprint, index, user);
+  }
+
+  @Override
+  public void ended(Logout logout) {
+    simple.ended(logout);
   }
 
   @Override
@@ -150,7 +174,9 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
     if (refusal == null) {
       return CompletableFuture.failedFuture(failure);
     }
-    refusals.refused(caller, refusal);
+    if (!ConsoleSessions.isWantedBy(caller)) {
+      refusals.refused(caller, refusal);
+    }
     // If a signed token is outdated, return AuthRevisionOld. etcd returns the same error when such
     // a token is used to access a key.
     return CompletableFuture.failedFuture(

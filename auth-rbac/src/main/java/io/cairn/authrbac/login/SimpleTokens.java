@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.authrbac.login;
 
+import io.cairn.authrbac.login.LoginOptions.TokenKind;
 import io.cairn.authrbac.login.TokenRefusal.Why;
 import io.cairn.authrbac.state.IssuedTokens;
+import io.cairn.authrbac.state.Logout;
 import io.cairn.spi.auth.AccessDirectory;
 import io.cairn.spi.auth.AccountLogin;
 import io.cairn.spi.auth.Identity;
@@ -14,6 +16,8 @@ import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
 import jakarta.inject.Singleton;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -33,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * etcd's simple tokens: 16 random letters, a dot, and the index of the log entry that issued the
  * token. Every member that has applied the entry accepts the token. The token expires on a member
  * when it has been idle there for too long.
+ *
+ * <p>Where logins return signed tokens, only the console's sessions are simple tokens. They then
+ * have the fixed lifetime of a signed token.
  *
  * <p>The entry holds a fingerprint of the letters, so a copy of the log does not reveal tokens.
  *
@@ -79,6 +86,11 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
       this.usedNanos = nowNanos;
     }
 
+    private boolean has(String fingerprint) {
+      ByteBuffer digest = ByteBuffer.wrap(sha256(fingerprint));
+      return digest.getLong() == high && digest.getLong() == low;
+    }
+
     /**
      * The user name is included in the size, because the token keeps the name in memory after the
      * user is deleted.
@@ -102,6 +114,7 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
   private final RandomGenerator random;
   private final TimeSource time;
   private final long ttlNanos;
+  private final boolean isRenewedByUse;
   private final long bytesMax;
 
   /**
@@ -118,8 +131,10 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
   public SimpleTokens(LoginOptions options, TimeSource time, RandomGenerator random) {
     this.random = random;
     this.time = time;
-    this.ttlNanos = options.idleNanos();
-    this.bytesMax = LoginMemory.of(options).tokens();
+    this.isRenewedByUse = !(options.tokens() instanceof TokenKind.Jwt);
+    this.ttlNanos =
+        options.tokens() instanceof TokenKind.Jwt jwt ? jwt.lifetimeNanos() : options.idleNanos();
+    this.bytesMax = LoginMemory.of(options).simpleTokens();
     this.sweptNanos = time.nanos();
   }
 
@@ -134,6 +149,26 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
     String secret = newSecret();
     return new Login.Command(
         secret + ".", new AccountLogin(fingerprint(secret), account).request());
+  }
+
+  /**
+   * Returns the command that ends {@code token}. This member may have forgotten a token that others
+   * still accept, so each member verifies it when it applies the command.
+   */
+  CompletableFuture<Login> logOut(@Nullable String token) {
+    if (token == null || issuedAt(token) == 0) {
+      return CompletableFuture.failedFuture(new StoreException(new Reason.AuthenticationFailed()));
+    }
+    Logout logout = new Logout(issuedAt(token), fingerprint(token.substring(0, LETTERS)));
+    return CompletableFuture.completedFuture(new Login.Command("", logout.command()));
+  }
+
+  @Override
+  public synchronized void ended(Logout logout) {
+    Token token = issued.get(logout.index());
+    if (token != null && token.has(logout.fingerprint())) {
+      remove(logout.index());
+    }
   }
 
   private String newSecret() {
@@ -222,7 +257,9 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
     if (user == null || token.roles != null || !user.password().equals(token.password)) {
       return new TokenRefusal(Why.REVOKED, token.user).asFuture();
     }
-    token.usedNanos = now;
+    if (isRenewedByUse) {
+      token.usedNanos = now;
+    }
     return CompletableFuture.completedFuture(new Identity(token.user, users.revision()));
   }
 
@@ -240,8 +277,7 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
       return difference == 0;
     }
     String secret = text.substring(0, LETTERS);
-    ByteBuffer digest = ByteBuffer.wrap(sha256(fingerprint(secret)));
-    if (digest.getLong() != token.high || digest.getLong() != token.low) {
+    if (!token.has(fingerprint(secret))) {
       return false;
     }
     token.letters = secret.getBytes(StandardCharsets.US_ASCII);

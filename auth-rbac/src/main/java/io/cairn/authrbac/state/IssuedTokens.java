@@ -16,6 +16,9 @@ public interface IssuedTokens {
    */
   void issued(String fingerprint, long index, UserRecord user);
 
+  /** Invalidates the token that {@code logout} names, if there is one. */
+  void ended(Logout logout);
+
   /** Invalidates all tokens issued so far. */
   void clear();
 

@@ -185,8 +185,11 @@ public final class RbacAccess implements AccessControl {
   private AuthResult authenticate(long index, AuthRequest.Authenticate request) {
     refuseIf(!state.enabled(), new Reason.AuthNotEnabled());
     AccountLogin login = AccountLogin.findIn(request).orElse(null);
+    Logout logout = Logout.findIn(request);
     UserRecord user = state.findUser(request.name());
-    if (login != null) {
+    if (logout != null) {
+      tokens.ended(logout);
+    } else if (login != null) {
       PasswordCheck.Account account = login.account();
       tokens.issued(
           login.fingerprint(),

@@ -4,6 +4,7 @@ package io.cairn.authrbac.login;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.authrbac.login.LoginOptions.TokenKind;
+import io.cairn.authrbac.state.Logout;
 import io.cairn.authrbac.state.RbacAccess;
 import io.cairn.spi.auth.AccessDirectory;
 import io.cairn.spi.auth.LoginAuthenticator.Login;
@@ -122,5 +123,19 @@ final class SimpleTokensTest {
   void passwordIsNoTokenOfItsUser() {
     assertThat(isValid("ann")).isFalse();
     assertThat(isValid("." + Bytes.EMPTY)).isFalse();
+  }
+
+  @Test
+  void logoutOnAMemberThatHasForgottenTheTokenEndsItOnTheOthers() {
+    String token = token();
+    var restarted = new SimpleTokens(LoginOptions.DEFAULT, surroundings, new SecureRandom());
+    Login.Command logout = (Login.Command) restarted.logOut(token).join();
+    assertThat(isValid(token)).isTrue();
+
+    tokens.ended(Objects.requireNonNull(Logout.findIn(logout.command())));
+
+    assertThat(isValid(token)).isFalse();
+    assertThat(tokens.bytes()).isZero();
+    assertThat(logout.command().password()).doesNotContain(token.substring(0, 16));
   }
 }

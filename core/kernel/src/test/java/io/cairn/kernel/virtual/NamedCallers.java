@@ -2,6 +2,7 @@
 package io.cairn.kernel.virtual;
 
 import io.cairn.authrbac.state.IssuedTokens;
+import io.cairn.authrbac.state.Logout;
 import io.cairn.authrbac.state.RbacAccess;
 import io.cairn.spi.auth.AccessDirectory;
 import io.cairn.spi.auth.AccessView;
@@ -26,6 +27,11 @@ public final class NamedCallers implements LoginAuthenticator {
         @Override
         public void issued(String fingerprint, long index, UserRecord user) {
           // Tokens are names.
+        }
+
+        @Override
+        public void ended(Logout logout) {
+          // Names stay valid.
         }
 
         @Override

@@ -4,6 +4,7 @@ package io.cairn.server.audit;
 import io.cairn.server.audit.AuditRecord.Detail;
 import io.cairn.server.audit.Recorder.What;
 import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.internal.ConsoleSessions;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthRequest.Permission;
 import io.cairn.spi.store.AuthResult;
@@ -29,6 +30,8 @@ record AuditedUsers(AuthService auth, Recorder recorder) implements AuthService 
     return switch (request) {
       // This call is not recorded, because every client may ask whether authentication is enabled.
       case AuthRequest.Status _ -> auth.execute(caller, request);
+      case AuthRequest.Authenticate login when login.equals(ConsoleSessions.LOGOUT) ->
+          recorder.call(caller, What.of("LogOut"), () -> auth.execute(caller, request));
       case AuthRequest.Authenticate login ->
           recorder.login(caller, login.name(), what(request), () -> auth.execute(caller, request));
       default -> recorder.call(caller, what(request), () -> auth.execute(caller, request));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.apigrpc.GatewayServices;
 import io.cairn.authrbac.state.IssuedTokens;
+import io.cairn.authrbac.state.Logout;
 import io.cairn.authrbac.state.RbacAccess;
 import io.cairn.environment.JsonEventLog;
 import io.cairn.environment.SystemTime;
@@ -148,6 +149,11 @@ final class AuditFloodTest {
     @Override
     public void issued(String fingerprint, long index, UserRecord user) {
       // Tokens are names.
+    }
+
+    @Override
+    public void ended(Logout logout) {
+      // Names stay valid.
     }
 
     @Override

@@ -404,15 +404,21 @@ final class ConsoleTruthIT {
   }
 
   @Test
-  void logOutLeavesNoAddress(@TempDir Path directory) throws Exception {
+  void logOutLeavesNoAddressAndNoValidToken(@TempDir Path directory) throws Exception {
     try (HttpServer closed = startWithUsers(directory)) {
       browser.open(closed.console("keys/secret"));
       browser.logIn("root");
+      browser.awaitText("classified");
+      String token = browser.run("return sessionStorage.getItem('cairn-token')").getAsString();
+      var copy = closed.request("/kv/secret").header("Authorization", token);
+      assertThat(closed.send(copy).statusCode()).isEqualTo(200);
 
       browser.click("button", "Log out root");
 
       browser.awaitText("This cluster requires authentication");
       assertThat(browser.run("return location.hash").getAsString()).isEmpty();
+      assertThat(closed.send(copy).statusCode()).isEqualTo(401);
+      assertThat(browser.source()).doesNotContain("has not confirmed");
     }
   }
 

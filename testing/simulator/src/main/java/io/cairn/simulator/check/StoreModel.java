@@ -2,6 +2,7 @@
 package io.cairn.simulator.check;
 
 import io.cairn.authrbac.state.IssuedTokens;
+import io.cairn.authrbac.state.Logout;
 import io.cairn.authrbac.state.RbacAccess;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.request.Permissions;
@@ -568,6 +569,9 @@ public final class StoreModel {
   private static final class ForgottenTokens implements IssuedTokens {
     @Override
     public void issued(String fingerprint, long index, UserRecord user) {}
+
+    @Override
+    public void ended(Logout logout) {}
 
     @Override
     public void clear() {}
