@@ -33,6 +33,11 @@ public final class RateLimitPlugin implements InterceptorPlugin {
   }
 
   @Override
+  public boolean isPolicy() {
+    return false;
+  }
+
+  @Override
   public Optional<AsyncInterceptor> create(PluginContext context) {
     Limits limits = Limits.of(context.settings());
     for (String name : limits.unmatchableNames()) {

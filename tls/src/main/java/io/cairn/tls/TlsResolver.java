@@ -45,6 +45,18 @@ final class TlsResolver {
   private static final List<String> PEER_DEMANDS =
       List.of("peer-client-cert-auth", "peer-cert-allowed-cn", "peer-cert-allowed-hostname");
 
+  /** The options by which an operator expects the traffic between members to be encrypted. */
+  private static final List<String> PEER_ENCRYPTION =
+      List.of(
+          "peer-cert-file",
+          "peer-client-cert-file",
+          "peer-auto-tls",
+          "peer-trusted-ca-file",
+          "peer-crl-file");
+
+  private static final List<String> PEER_URLS =
+      List.of("listen-peer-urls", "initial-advertise-peer-urls", "initial-cluster");
+
   private final Settings values;
 
   TlsResolver(Settings values) {
@@ -59,6 +71,7 @@ final class TlsResolver {
     }
     checks.add(() -> checkCertificate("listen-peer-urls", "peer-"));
     checks.add(this::checkPlainClientUrls);
+    checks.add(this::checkPlainPeerUrls);
     checks.add(() -> checkDemands(CLIENT_DEMANDS, "trusted-ca-file", CLIENT_URLS));
     checks.add(
         () -> checkDemands(PEER_DEMANDS, "peer-trusted-ca-file", List.of("listen-peer-urls")));
@@ -85,7 +98,7 @@ final class TlsResolver {
    */
   private void checkDemands(List<String> demands, String caOption, List<String> urlOptions) {
     for (String demand : demands) {
-      if (values.text(demand).isEmpty() || values.text(demand).equals("false")) {
+      if (!isOn(demand)) {
         continue;
       }
       if (values.isDeclared(urlOptions.getFirst()) && !hasTls(urlOptions)) {
@@ -109,16 +122,42 @@ final class TlsResolver {
     for (String option : CLIENT_URLS.subList(0, 2)) {
       for (ListenAddress each :
           values.isDeclared(option) ? values.addresses(option) : List.<ListenAddress>of()) {
-        InetAddress address = each.address().getAddress();
-        if (each.security() != ListenAddress.Security.TLS
-            && address != null
-            && !address.isLoopbackAddress()) {
+        if (each.security() != ListenAddress.Security.TLS && isReachable(each)) {
           throw new IllegalArgumentException(
               "--%s has an http URL at %s, where other hosts would need no certificate; use only https or a loopback address, or demand certificates after the last client has changed to TLS"
                   .formatted(option, each.address().getHostString()));
         }
       }
     }
+  }
+
+  /**
+   * Refuses certificates for peers that would encrypt nothing. A sole member on loopback has no
+   * traffic to protect, and NixOS gives it such options by default.
+   */
+  private void checkPlainPeerUrls() {
+    String listen = PEER_URLS.getFirst();
+    List<String> inVain =
+        PEER_ENCRYPTION.stream().filter(this::isOn).map(option -> "--" + option).toList();
+    if (!inVain.isEmpty()
+        && values.isDeclared(listen)
+        && !hasTls(PEER_URLS)
+        && (expectsPeers()
+            || values.addresses(listen).stream().anyMatch(TlsResolver::isReachable))) {
+      throw new IllegalArgumentException(
+          "no peer URL is https, so data would pass between members in clear text in spite of %s; use https in --listen-peer-urls, --initial-advertise-peer-urls and --initial-cluster. In a running cluster, first add an https URL to --listen-peer-urls, at the same port. If clear text is intended, remove the peer options for TLS"
+              .formatted(String.join(" and ", inVain)));
+    }
+  }
+
+  /** Whether other hosts can connect to an address. */
+  private static boolean isReachable(ListenAddress listener) {
+    InetAddress address = listener.address().getAddress();
+    return address != null && !address.isLoopbackAddress();
+  }
+
+  private boolean isOn(String option) {
+    return !values.text(option).isEmpty() && !values.text(option).equals("false");
   }
 
   private Protocols protocols() {
@@ -139,7 +178,7 @@ final class TlsResolver {
    * its peers, even if its own URLs do not use TLS.
    */
   private Port peers() {
-    return hasTls(List.of("listen-peer-urls", "initial-advertise-peer-urls", "initial-cluster"))
+    return hasTls(PEER_URLS)
             || values.path("peer-cert-file").isPresent()
             || values.path("peer-key-file").isPresent()
         ? requireAcceptable(peerPort())

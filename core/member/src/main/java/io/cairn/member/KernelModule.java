@@ -6,6 +6,7 @@ import static io.cairn.spi.environment.EventLog.field;
 import dagger.Module;
 import dagger.Provides;
 import io.cairn.kernel.Kernel;
+import io.cairn.kernel.access.AuthFacade;
 import io.cairn.kernel.cluster.FirstUse;
 import io.cairn.kernel.directory.EngineDirectories;
 import io.cairn.kernel.options.KernelOptions;
@@ -54,6 +55,9 @@ interface KernelModule {
       DataDirectory home) {
     List<String> labels = new ArrayList<>(host.plugins().labels());
     host.initialUsers().ifPresent(_ -> labels.add(FirstUse.AWAITS_USERS));
+    if (host.needsLogins()) {
+      labels.add(AuthFacade.NEEDS_LOGINS);
+    }
     return new Kernel.Policy(
         home.identity().incarnation(),
         replication.joinMode(),

@@ -47,6 +47,11 @@ public interface MemberHost {
     return true;
   }
 
+  /** Whether this member has an issuer or a login plugin. See {@link AuthFacade#NEEDS_LOGINS}. */
+  default boolean needsLogins() {
+    return false;
+  }
+
   /** The clients' memory, if the kernel shares the heap with it. */
   default Optional<ClientMemory> clientMemory() {
     return Optional.empty();

@@ -194,7 +194,8 @@ final class MemberAssembly {
             config.get(RepairOptions.AUTO_REPAIR),
             config.get(RepairOptions.AUTO_REJOIN),
             config.get(RepairOptions.REDIRECT_CLIENTS),
-            config.get(RepairOptions.SCRUB_NANOS)));
+            config.get(RepairOptions.SCRUB_NANOS)),
+        config.values().otherDataDirectories());
   }
 
   private Kernel.Environment environment(boolean isDurable) {
@@ -361,6 +362,11 @@ final class MemberAssembly {
     @Override
     public boolean closesStoreInUse() {
       return config.get(InitialUsers.CLOSES_STORE_IN_USE);
+    }
+
+    @Override
+    public boolean needsLogins() {
+      return !parts.logins().isEmpty();
     }
 
     @Override

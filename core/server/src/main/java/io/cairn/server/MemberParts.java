@@ -25,7 +25,9 @@ import io.cairn.spi.archive.ArchivePlugin;
 import io.cairn.spi.archive.ObjectStore;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.AccessPlugin;
+import io.cairn.spi.auth.AccessView;
 import io.cairn.spi.auth.Authenticator;
+import io.cairn.spi.auth.Identity;
 import io.cairn.spi.auth.LoginPlugin;
 import io.cairn.spi.auth.PasswordCheck;
 import io.cairn.spi.consensus.Consensus;
@@ -54,6 +56,8 @@ import io.cairn.spi.route.MountedRoutes;
 import io.cairn.spi.route.RoutePlugin;
 import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageException;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.Refusal;
 import io.cairn.spi.tls.TlsProvider;
 import io.cairn.spi.tracing.RequestTracer;
 import io.cairn.spi.transport.Transport;
@@ -61,12 +65,15 @@ import io.cairn.spi.transport.TransportPlugin;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -95,16 +102,19 @@ final class MemberParts implements PluginContext {
           TlsProvider.class, this::tlsProviders,
           PasswordCheck.class, () -> parts(Kind.LOGIN, LoginPlugin.class, LoginPlugin::create),
           AccessControl.class, () -> List.of(access().control()),
-          Authenticator.class, () -> List.of(access().authenticator()),
+          Authenticator.class, () -> List.<Authenticator>of(this::identify),
           PeerNetwork.class, () -> List.of(network()),
           MountedRoutes.class, () -> requestPlugins().routes(),
           Consensus.class, () -> List.of(consensus()));
 
-  /**
-   * Maps each plugin kind to the objects that its plugins have created. The value is null while
-   * creation is in progress.
-   */
-  private final Map<Kind, @Nullable List<?>> created = new EnumMap<>(Kind.class);
+  /** Maps each plugin kind to the objects that its plugins have created. */
+  private final Map<Kind, List<?>> created = new EnumMap<>(Kind.class);
+
+  /** The plugins that are creating their parts. Each waits for the next. */
+  private final List<Installed> creating = new ArrayList<>();
+
+  // Written once, before clients are served, and read by the threads of plugins.
+  private volatile @Nullable Authenticator callers;
 
   private @Nullable ConsensusOptions consensusOptions;
   private @Nullable Extensions extensions;
@@ -195,6 +205,45 @@ final class MemberParts implements PluginContext {
         .stream()
         .findFirst()
         .orElseGet(() -> new AccessPlugin.Parts(AccessControl.open(), Authenticator.ANONYMOUS));
+  }
+
+  /** Lets plugins identify callers as the store does, which also refuses outdated tokens. */
+  void identifyWith(Authenticator ofStore) {
+    callers = ofStore;
+  }
+
+  private CompletionStage<Identity> identify(Caller caller, AccessView view) {
+    Authenticator ofStore = callers;
+    return ofStore == null
+        ? CompletableFuture.failedFuture(Refusal.UNAVAILABLE.because("the member is starting"))
+        : ofStore.identify(caller, view);
+  }
+
+  /** Describes the ways to log in that are configured besides the store's own users. */
+  List<String> logins() {
+    if (!all(PasswordCheck.class).isEmpty() && plugins().all(Kind.AUTH).isEmpty()) {
+      throw new PluginException(
+          "the login plugins %s need access control, which this distribution lacks"
+              .formatted(plugins().all(Kind.LOGIN).stream().map(Installed::name).toList()));
+    }
+    return Stream.concat(
+            settings().loginOptions().stream().map(option -> "--" + option),
+            plugins().all(Kind.LOGIN).stream()
+                .filter(each -> runs(each.name()))
+                .map(each -> "the login plugin '" + each.name() + "'"))
+        .toList();
+  }
+
+  /** The running plugins without which the store would accept what it has refused. */
+  Policies policies() {
+    var _ = requestPlugins();
+    return new Policies(
+        get(Disk.class),
+        plugins().all().stream()
+            .filter(each -> each.isPolicy() && runs(each.name()))
+            .map(Installed::name)
+            .sorted()
+            .toList());
   }
 
   MemberNetwork network() {
@@ -315,23 +364,35 @@ final class MemberParts implements PluginContext {
   @SuppressWarnings("unchecked") // Each kind has one type of part.
   private <T> List<T> once(Kind kind, Supplier<List<T>> creation) {
     if (!created.containsKey(kind)) {
-      created.put(kind, null);
+      requireNoCycle(kind);
       created.put(kind, creation.get());
     }
-    // If a plugin calls back here while the components of its kind are still being created, return
-    // an empty list.
-    return (List<T>) Objects.requireNonNullElse(created.get(kind), List.of());
+    return (List<T>) Objects.requireNonNull(created.get(kind));
+  }
+
+  /** An empty result would pass for a member without access control, or without TLS. */
+  private void requireNoCycle(Kind kind) {
+    List<Installed> cycle = creating.stream().dropWhile(each -> each.kind() != kind).toList();
+    if (!cycle.isEmpty()) {
+      throw new PluginException(
+          "%s asks for the part of %s, which does not exist yet; the plugins %s wait for each other, so one of them must do without its look-up"
+              .formatted(
+                  cycle.getLast(), cycle.getFirst(), cycle.stream().map(Installed::name).toList()));
+    }
   }
 
   private <P, T> Optional<T> create(
       Installed plugin, Class<P> type, BiFunction<P, PluginContext, Optional<T>> creation) {
     Optional<T> part;
+    creating.add(plugin);
     try {
       part = creation.apply(type.cast(plugin.plugin()), this);
     } catch (PluginException | ConsensusException | StorageException e) {
       throw e;
     } catch (RuntimeException | LinkageError | ServiceConfigurationError e) {
       throw new PluginException(plugin + " cannot start", e);
+    } finally {
+      creating.removeLast();
     }
     if (part.isPresent()) {
       registry.add(plugin.entry());

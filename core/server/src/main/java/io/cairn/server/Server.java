@@ -11,6 +11,7 @@ import io.cairn.kernel.request.StoreFutures;
 import io.cairn.member.MemberRun;
 import io.cairn.member.StartResult;
 import io.cairn.server.config.ClusterOptions;
+import io.cairn.server.config.MemberOptions;
 import io.cairn.server.config.ServerConfig;
 import io.cairn.server.metrics.ServerMetrics;
 import io.cairn.server.plugins.PluginException;
@@ -126,6 +127,7 @@ public final class Server {
     try {
       result = await(prepare(stopRequested), previous, stopRequested);
       if (result instanceof StartResult.Serving(Kernel kernel)) {
+        protect(kernel);
         bound = clients.serve(store(), kernel, started);
         started.add("leadership", () -> handOver(kernel));
       }
@@ -239,6 +241,7 @@ public final class Server {
     }
     clients.checkFiles(tls);
     clients.listen(descriptors.clients(), started);
+    parts.policies().requireRecorded(config.get(MemberOptions.RELEASED_POLICIES));
     started.add("consensus and state machine", run::stop);
     started.add("archiver", () -> stopArchiver(run));
     exit.reportTo(run);
@@ -279,6 +282,18 @@ public final class Server {
     }
     parts.logRunning();
     parts.requireRunning();
+  }
+
+  /** Puts the plugins' protections in force, once the member has caught up with its cluster. */
+  private void protect(Kernel kernel) throws StartFailure, IOException {
+    List<String> logins = parts.logins();
+    if (!logins.isEmpty() && !kernel.auth().isEnabled()) {
+      throw new StartFailure(
+          "authentication is disabled, so every client would be served in spite of %1$s. For a new store, add --root-password-file or --initial-users-file. For a store in use, start without %1$s, run 'etcdctl user add root' and 'etcdctl auth enable', and then add it again"
+              .formatted(String.join(" and ", logins)));
+    }
+    parts.identifyWith(kernel.callers().authenticator());
+    parts.policies().record();
   }
 
   private void stopArchiver(MemberRun run) throws InterruptedException, ExecutionException {

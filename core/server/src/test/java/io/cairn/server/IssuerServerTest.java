@@ -80,6 +80,8 @@ final class IssuerServerTest {
             "--oidc-issuer-url=" + ISSUER,
             "--oidc-client-id=cairn",
             "--oidc-keys=" + keys,
+            "--root-password=secret",
+            "--bcrypt-cost=4",
             "--oidc-roles-claim=groups")) {
       setUpUsers(server);
       ManagedChannel channel =
@@ -142,6 +144,8 @@ final class IssuerServerTest {
             "--oidc-client-id=cairn",
             "--oidc-keys=https://127.0.0.1:" + issuer.getAddress().getPort(),
             "--oidc-ca-file=" + files.resolve("ca.crt"),
+            "--root-password=secret",
+            "--bcrypt-cost=4",
             "--oidc-roles-claim=groups")) {
       setUpUsers(server);
       ManagedChannel channel =
@@ -164,13 +168,11 @@ final class IssuerServerTest {
   private static void setUpUsers(EmbeddedServer server) throws Exception {
     for (AuthRequest request :
         List.of(
-            new AuthRequest.UserAdd("root", "", true),
-            new AuthRequest.UserGrantRole("root", "root"),
             new AuthRequest.RoleAdd("shop"),
             new AuthRequest.RoleGrantPermission(
                 "shop",
-                new Permission(Permission.Kind.READWRITE, KeyRange.prefix(Bytes.utf8("/shop/")))),
-            new AuthRequest.Enable())) {
+                new Permission(
+                    Permission.Kind.READWRITE, KeyRange.prefix(Bytes.utf8("/shop/")))))) {
       var _ =
           server
               .store()

@@ -243,16 +243,9 @@ final class PluginModelTest {
         start(
             distribution,
             "--bcrypt-cost=4",
+            "--root-password=stored",
             "--auth-token=" + (signed ? "jwt,sign-method=HS256,priv-key=" + key : "simple"))) {
       AuthService auth = server.store().auth();
-      for (AuthRequest request :
-          List.of(
-              new AuthRequest.UserAdd("root", "stored", false),
-              new AuthRequest.UserGrantRole("root", "root"),
-              new AuthRequest.Enable())) {
-        var _ = call(auth, Caller.LOCAL, request);
-      }
-
       Caller ada = login(auth, "ada", "root");
       assertThat(call(auth, ada, new AuthRequest.UserList())).isInstanceOf(AuthResult.Names.class);
       assertThat(call(auth, login(auth, "root", "stored"), new AuthRequest.UserList()))
@@ -271,14 +264,6 @@ final class PluginModelTest {
       var _ = call(auth, Caller.LOCAL, new AuthRequest.UserGrantRole("bob", "root"));
       assertRefused(
           () -> call(auth, guest, new AuthRequest.UserList()),
-          Reason.InvalidAuthToken.class,
-          Reason.AuthRevisionOld.class);
-
-      Caller again = login(auth, "ada", "root");
-      var _ = call(auth, Caller.LOCAL, new AuthRequest.Disable());
-      var _ = call(auth, Caller.LOCAL, new AuthRequest.Enable());
-      assertRefused(
-          () -> call(auth, again, new AuthRequest.UserList()),
           Reason.InvalidAuthToken.class,
           Reason.AuthRevisionOld.class);
     }

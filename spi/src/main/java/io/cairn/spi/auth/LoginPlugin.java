@@ -6,7 +6,10 @@ import io.cairn.spi.plugin.Plugin;
 import io.cairn.spi.plugin.PluginContext;
 import java.util.Optional;
 
-/** A plugin of the kind {@code LOGIN}. All login plugins of a server are active together. */
+/**
+ * A plugin of the kind {@code LOGIN}. All login plugins of a server are active together. A member
+ * with such a plugin serves only while authentication is enabled.
+ */
 @ThreadSafe
 public interface LoginPlugin extends Plugin {
   /**

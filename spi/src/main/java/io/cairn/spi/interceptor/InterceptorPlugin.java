@@ -14,4 +14,12 @@ public interface InterceptorPlugin extends Plugin {
    * plugin's options disable it.
    */
   Optional<? extends AsyncInterceptor> create(PluginContext context);
+
+  /**
+   * Whether the interceptor guards data. A member that has run such a policy does not start without
+   * it, until the operator releases it. Return false if it only paces or observes requests.
+   */
+  default boolean isPolicy() {
+    return true;
+  }
 }

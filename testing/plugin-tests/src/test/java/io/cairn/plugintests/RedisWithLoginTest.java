@@ -68,13 +68,15 @@ final class RedisWithLoginTest {
             "--backend=memory",
             "--data-dir=" + directory.resolve("data"),
             "--log-outputs=" + directory.resolve("log"),
+            "--root-password=secret",
+            "--bcrypt-cost=4",
             "--htpasswd-file=" + accounts,
             "--resp-port=" + port));
 
     try (reservation;
         EmbeddedServer server = EmbeddedServer.start(distribution, options.toArray(String[]::new));
         Socket client = new Socket(LOOPBACK, port)) {
-      enableAccessControl(server);
+      addRole(server);
       var responses = new BufferedReader(new InputStreamReader(client.getInputStream(), UTF_8));
       send(client, "SET shop/a 1", "AUTH ann wrong", "AUTH ann secret", "SET other 1");
       send(client, "SET shop/a 1", "get shop/a", "DEL shop/a", "GET shop/a", "FLUSHALL");
@@ -86,15 +88,11 @@ final class RedisWithLoginTest {
     }
   }
 
-  private static void enableAccessControl(EmbeddedServer server) {
+  private static void addRole(EmbeddedServer server) {
     var shop = new Permission(Permission.Kind.READWRITE, KeyRange.prefix(Bytes.utf8("shop/")));
     for (AuthRequest request :
         List.of(
-            new AuthRequest.UserAdd("root", "", true),
-            new AuthRequest.UserGrantRole("root", "root"),
-            new AuthRequest.RoleAdd("shop"),
-            new AuthRequest.RoleGrantPermission("shop", shop),
-            new AuthRequest.Enable())) {
+            new AuthRequest.RoleAdd("shop"), new AuthRequest.RoleGrantPermission("shop", shop))) {
       var _ = server.store().auth().execute(Caller.LOCAL, request).toCompletableFuture().join();
     }
   }

@@ -2,7 +2,9 @@
 package io.cairn.kernel.access;
 
 import io.cairn.kernel.cluster.FeatureGate;
+import io.cairn.kernel.cluster.Membership;
 import io.cairn.kernel.command.Command;
+import io.cairn.kernel.command.Feature;
 import io.cairn.kernel.command.FeatureLevel;
 import io.cairn.kernel.request.Permissions;
 import io.cairn.kernel.request.ServiceContext;
@@ -24,7 +26,9 @@ import io.cairn.spi.store.AuthService;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
+import io.cairn.spi.store.Member;
 import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.Refusal;
 import io.cairn.spi.store.ResponseHeader;
 import io.cairn.spi.store.StoreException;
 import java.util.Collections;
@@ -41,6 +45,12 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 public final class AuthFacade implements AuthService {
+  /**
+   * The label of a member that has an issuer or a login plugin. While any member announces it,
+   * authentication stays enabled, because that member would otherwise serve everybody.
+   */
+  public static final String NEEDS_LOGINS = "needs-logins";
+
   /** The role whose users may do everything. */
   private static final String ROOT = "root";
 
@@ -316,6 +326,15 @@ public final class AuthFacade implements AuthService {
   private CompletableFuture<AuthResult> propose(
       Caller caller, AuthRequest request, Identity identity) {
     Reason denial = rejection(identity, users());
+    if (denial == null && request instanceof AuthRequest.Disable && isEnabled()) {
+      List<String> members = membersThatNeedLogins();
+      if (!members.isEmpty()) {
+        return CompletableFuture.failedFuture(
+            Refusal.FAILED_PRECONDITION.because(
+                "the members %s have an issuer of tokens or a login plugin, which need authentication; restart them without these first"
+                    .formatted(members)));
+      }
+    }
     Command<AuthResult> command = denial == null ? commandFor(request) : new Command.Auth(request);
     Runnable release;
     try {
@@ -338,6 +357,15 @@ public final class AuthFacade implements AuthService {
           log.changed(request);
           return CompletableFuture.completedFuture(result);
         });
+  }
+
+  private List<String> membersThatNeedLogins() {
+    Membership membership = features.members().membership();
+    return membership.releases().stream()
+        .filter(release -> Feature.labelsOf(release.version()).contains(NEEDS_LOGINS))
+        .flatMap(release -> membership.findMember(release.member()).stream())
+        .map(Member::name)
+        .toList();
   }
 
   /** Only a restore gives a role the same range twice, so even a stale view shows that. */

@@ -53,6 +53,11 @@ public final class Callers {
     this.rolesKnown = rolesKnown;
   }
 
+  /** The authenticator with the store's own checks of tokens. */
+  public Authenticator authenticator() {
+    return authenticator;
+  }
+
   /** The current state of access control. */
   public AccessView view() {
     return access.view();

@@ -4,6 +4,7 @@ package io.cairn.server.config;
 import io.cairn.distribution.config.ConfigException;
 import io.cairn.environment.GoDuration;
 import io.cairn.environment.OptionValues;
+import io.cairn.member.MemberSettings.OtherDirectory;
 import io.cairn.server.option.OptionSection;
 import io.cairn.server.option.Setting;
 import io.cairn.server.plugins.DropIns;
@@ -254,9 +255,9 @@ public final class Configuration implements Settings {
 
   /**
    * Returns the data directories that the operator may have meant, because a setting that is
-   * ignored, misspelled or has a comment names them. Each maps to a description of that setting.
+   * ignored, misspelled or has a comment names them.
    */
-  public Map<Path, String> otherDataDirectories() {
+  public List<OtherDirectory> otherDataDirectories() {
     return OtherDirectories.of(entries, this);
   }
 

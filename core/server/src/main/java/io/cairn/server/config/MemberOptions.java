@@ -33,6 +33,9 @@ public final class MemberOptions {
       SECTION.protecting(
           SECTION.words(
               "required-plugins", "", "Plugins without which no member begins to serve clients."));
+  public static final Flag<List<String>> RELEASED_POLICIES =
+      SECTION.words(
+          "release-policies", "", "Policies that this member has run, and may start without.");
   static final Flag<Boolean> NO_FSYNC =
       SECTION.bool("unsafe-no-fsync", false, "Disable fsync; a power cut loses data.");
   static final Flag<String> CONFIG_FILE =

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.server.config;
 
+import io.cairn.member.MemberSettings.OtherDirectory;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /** Finds the data directories that settings name in vain. One of them may hold the store. */
 final class OtherDirectories {
@@ -14,35 +14,38 @@ final class OtherDirectories {
 
   private OtherDirectories() {}
 
-  /** Maps each such directory to a description of its setting. */
-  static Map<Path, String> of(List<Entry> entries, Configuration values) {
-    Map<Path, String> found = new LinkedHashMap<>();
+  static List<OtherDirectory> of(List<Entry> entries, Configuration values) {
+    List<OtherDirectory> found = new ArrayList<>();
     for (Entry entry : entries) {
       String why =
           switch (entry.fate()) {
             case APPLIED, UNSET, REPLACED -> "";
-            case COMMENTED -> "has a comment after its value";
-            case BESIDE_FILE -> "is ignored because of --config-file";
-            case LATER_DOCUMENT -> "is not in the first YAML document";
-            case UNKNOWN -> "sets no option";
+            case COMMENTED -> "without the comment after its value";
+            case BESIDE_FILE -> "which --config-file overrides";
+            case LATER_DOCUMENT -> "which is not in the first YAML document";
+            case UNKNOWN -> "which sets no option";
           };
       String value = Entry.COMMENT.split(entry.value(), 2)[0].strip();
+      // Without --data-dir, the directory is named after the member.
       boolean namesDefault =
           entry.name().equals(MemberOptions.NAME.name())
               && MemberOptions.DATA_DIR.of(values).isEmpty();
-      if (why.isEmpty()
-          || value.isEmpty()
-          || (!namesDefault && NearestName.of(entry.name(), SPELLINGS) == null)) {
-        continue;
-      }
-      try {
-        found.putIfAbsent(
-            Path.of(namesDefault ? value + ".etcd" : value), entry + ", which " + why);
-      } catch (InvalidPathException _) {
-        // What is not a path holds no store.
+      String path = namesDefault ? value + ".etcd" : value;
+      if (!why.isEmpty()
+          && (namesDefault || NearestName.of(entry.name(), SPELLINGS) != null)
+          && !value.isEmpty()
+          && isOther(path, values.dataDirectory())) {
+        found.add(new OtherDirectory(entry + ", " + why + ",", path));
       }
     }
-    found.remove(values.dataDirectory());
-    return found;
+    return found.stream().distinct().toList();
+  }
+
+  private static boolean isOther(String path, Path own) {
+    try {
+      return !Path.of(path).equals(own);
+    } catch (InvalidPathException e) {
+      return false; // What is not a path holds no store.
+    }
   }
 }

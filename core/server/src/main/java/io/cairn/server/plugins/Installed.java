@@ -125,6 +125,13 @@ public record Installed(
     return !plugin.getClass().getName().startsWith("io.cairn.");
   }
 
+  /** Whether the plugin adds rules: as an interceptor, or in place of the usual access control. */
+  public boolean isPolicy() {
+    return kind() == Kind.INTERCEPTOR
+        ? ((InterceptorPlugin) plugin).isPolicy()
+        : kind() == Kind.AUTH && descriptor.offers(Plugin.REPLACES_BUILT_IN);
+  }
+
   /** Publishes the metrics and the health of a part that this plugin has created (P9). */
   public void publish(Object part, MetricRegistry metrics, PluginRegistry registry) {
     if (part instanceof MetricSource source) {

@@ -4,6 +4,7 @@ package io.cairn.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cairn.member.MemberSettings.OtherDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -140,10 +141,12 @@ final class ProtectionTest {
                     "data_dir: /a\n---\ndata-dir: /b",
                     Map.of("ETCD_DATA_DIR", "/c", "ETCD_NAME", "d"))
                 .otherDataDirectories())
-        .containsOnlyKeys(Path.of("/a"), Path.of("/b"), Path.of("/c"), Path.of("d.etcd"));
+        .extracting(OtherDirectory::path)
+        .containsExactlyInAnyOrder("/a", "/b", "/c", "d.etcd");
     assertThat(
             read(Map.of("ETCD_DATA_DIR", "/a  # old", "ETCD_DATADIR", "/b")).otherDataDirectories())
-        .containsOnlyKeys(Path.of("/a"), Path.of("/b"));
+        .extracting(OtherDirectory::path)
+        .containsExactlyInAnyOrder("/a", "/b");
     assertThat(
             readFile("data-dir: /a", Map.of("ETCD_DATA_DIR", "/a", "ETCD_NAME", "d"))
                 .otherDataDirectories())

@@ -208,7 +208,7 @@ final class IsolationTest {
             """));
     Files.delete(library);
     Observer observer = new Observer();
-    start(observer).close();
+    start(List.of("--root-password=secret", "--bcrypt-cost=4"), observer, new RbacPlugin()).close();
     PasswordCheck check = observer.context.join().get(PasswordCheck.class);
 
     assertThatThrownBy(() -> check.check("ann", "secret"))
@@ -324,6 +324,10 @@ final class IsolationTest {
   }
 
   private EmbeddedServer start(Plugin... more) throws StartException {
+    return start(List.of(), more);
+  }
+
+  private EmbeddedServer start(List<String> options, Plugin... more) throws StartException {
     Distribution smallest =
         () ->
             Set.of(
@@ -332,11 +336,11 @@ final class IsolationTest {
                 new GrpcPlugin(),
                 new MemoryBackend(),
                 new RaftPlugin());
-    return EmbeddedServer.start(
-        smallest.with(more),
-        "--data-dir=" + jars.scratch().resolve("data"),
-        "--plugins-dir=" + jars.plugins(),
-        "--log-level=fatal");
+    List<String> all = new ArrayList<>(options);
+    all.add("--data-dir=" + jars.scratch().resolve("data"));
+    all.add("--plugins-dir=" + jars.plugins());
+    all.add("--log-level=fatal");
+    return EmbeddedServer.start(smallest.with(more), all.toArray(String[]::new));
   }
 
   /** Gives the test the member's context. */
