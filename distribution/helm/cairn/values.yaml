@@ -116,6 +116,8 @@ restore:
   skipHashCheck: false
   # By default the revision rises and the history is dropped, so that watchers start again. 0 keeps both, for a move.
   bumpRevision: ""
+  # Adds exactly this number to the revision, for clients that keep revisions in 32 bits.
+  raiseRevisionBy: ""
   # Change this to run the same restore once more.
   id: ""
 

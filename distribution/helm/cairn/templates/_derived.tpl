@@ -111,9 +111,10 @@ resources:
 {{- if (.Values.restore).from }}
 {{- with .Values.restore }}
 {{- $isFile := eq .from "file" }}
-{{- $bump := include "cairn.text" .bumpRevision | default (ternary "1000000000" "" $isFile) }}
+{{- $exactly := include "cairn.text" .raiseRevisionBy }}
+{{- $bump := include "cairn.text" .bumpRevision | default (and $isFile (not $exactly) | ternary "1000000000" "") }}
 {{- $options := and $isFile (ne $bump "0") | ternary (list "mark-compacted=true") list }}
-{{- range $option, $value := dict "bump-revision" $bump "skip-hash-check" .skipHashCheck "timeline" .timeline "to-revision" (include "cairn.text" .revision) "to-time" .time }}
+{{- range $option, $value := dict "bump-revision" $bump "raise-revision-by" $exactly "skip-hash-check" .skipHashCheck "timeline" .timeline "to-revision" (include "cairn.text" .revision) "to-time" .time }}
 {{- if $value }}
 {{- $options = append $options (print $option "=" $value) }}
 {{- end }}

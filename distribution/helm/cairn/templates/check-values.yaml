@@ -87,7 +87,7 @@
 {{- end }}
 
 {{- with .Values.restore }}
-{{- $usable := get (dict "" list "archive" (list "revision" "time" "timeline" "bumpRevision" "id") "file" (list "claim" "path" "skipHashCheck" "bumpRevision" "id")) (.from | default "") }}
+{{- $usable := get (dict "" list "archive" (list "revision" "time" "timeline" "bumpRevision" "raiseRevisionBy" "id") "file" (list "claim" "path" "skipHashCheck" "bumpRevision" "raiseRevisionBy" "id")) (.from | default "") }}
 {{- range $key, $value := omit . "from" }}
 {{- if and (include "cairn.text" $value) (ne (toString $value) "false") (not (has $key $usable)) }}
 {{- fail (printf "restore.%s has no effect with restore.from='%s'" $key ($.Values.restore.from | default "")) }}
@@ -101,6 +101,9 @@
 {{- end }}
 {{- if and (eq (toString .from) "file") (not (and .claim .path)) }}
 {{- fail "restore.from=file needs restore.claim and restore.path" }}
+{{- end }}
+{{- if and (include "cairn.text" .bumpRevision) .raiseRevisionBy }}
+{{- fail "restore.bumpRevision and restore.raiseRevisionBy are mutually exclusive" }}
 {{- end }}
 {{- if and .revision .time }}
 {{- fail "set only one of restore.revision and restore.time" }}

@@ -156,6 +156,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   private final AuthFacade auth;
   private final ClusterFacade cluster;
   private final MaintenanceFacade maintenance;
+  private final RevisionRaise raise;
   private final MemberLifecycle memberLifecycle;
   private final HistoryComparison historyComparison;
   private final CorruptionAlarm corruptionAlarm;
@@ -297,10 +298,12 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
                 replica.compactor::whenIdle,
                 scheduler.lane("reclaim"),
                 requests));
+    this.raise = new RevisionRaise(context, replica.members, rng.split("raise").next());
     this.memberLifecycle =
         new MemberLifecycle(
             context,
             replica.members,
+            raise,
             parts.network(),
             policy.incarnation(),
             policy.joinMode(),
@@ -423,7 +426,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
         replica.flush,
         replica.pins,
         replica.transfers,
-        new RevisionRaise(context, replica.members),
+        raise,
         rng.split("archive"));
   }
 

@@ -60,7 +60,7 @@ public final class Restoration {
   /**
    * A summary of the restored content.
    *
-   * @param revision the store's revision before any raise
+   * @param revision the store's revision before a raise by the clock
    * @param compactRevision the oldest readable revision, or -1 if all revisions are readable
    * @param rows the number of rows in all tables
    * @param bytes the size of their keys and values
@@ -73,6 +73,7 @@ public final class Restoration {
   private final RestoreSource source;
   private final List<ConfigurationChange> founders;
   private final long bump;
+  private final long distance;
 
   /**
    * Prepares to restore {@code backup}.
@@ -91,9 +92,23 @@ public final class Restoration {
    * #Restoration(Backup, List, long)}.
    */
   public Restoration(RestoreSource source, List<ConfigurationChange> founders, long bump) {
+    this(source, founders, bump, 0);
+  }
+
+  private Restoration(
+      RestoreSource source, List<ConfigurationChange> founders, long bump, long distance) {
     this.source = source;
     this.founders = List.copyOf(founders);
     this.bump = bump;
+    this.distance = distance;
+  }
+
+  /**
+   * Also adds {@code exactly} to the revision, and compacts the history unless that is 0. The
+   * number is the same for all members, so they need not agree on it through their log.
+   */
+  public Restoration raisingBy(long exactly) {
+    return new Restoration(source, founders, bump, exactly);
   }
 
   /** Writes everything to the empty {@code engine} and makes it durable. */
@@ -163,8 +178,8 @@ public final class Restoration {
       if (bump > HistoryEntries.REVISION_MAX) {
         throw new BackupException("--bump-revision must be at most " + HistoryEntries.REVISION_MAX);
       }
-      if (bump > revision) {
-        revision = bump;
+      if (bump > revision || distance > 0) {
+        revision = Math.max(bump, revision + distance);
         compactRevision = revision;
       }
       begin(Tables.LEASES);
@@ -243,7 +258,10 @@ public final class Restoration {
     List<Mutation> rows = new ArrayList<>();
     AlarmRegistry registry = new AlarmRegistry();
     for (Alarm alarm : source.alarms()) {
-      var _ = registry.apply(Alarm.Action.ACTIVATE, alarm, rows);
+      // Every raise settles a dispute, because the operator has chosen this history.
+      if (distance == 0 || !alarm.equals(AlarmRegistry.DISPUTE)) {
+        var _ = registry.apply(Alarm.Action.ACTIVATE, alarm, rows);
+      }
     }
     return rows;
   }

@@ -125,6 +125,20 @@ final class RestorationTest {
   }
 
   @Test
+  void exactRaiseCompactsAndDemandsNoOther() throws IOException {
+    Backup backup = new EtcdBuckets().put("a", 2, 2, 1, 0).backup();
+
+    var _ = new Restoration(backup, FOUNDERS, 0).raisingBy(1000).fill(engine, SILENT);
+
+    assertThat(numbers()).isEqualTo(new StoredNumbers(2, 1, 1002, 1002, -1));
+    MemberRegistry registry = new MemberRegistry();
+    try (StorageView view = engine.view()) {
+      registry.load(view);
+    }
+    assertThat(registry.awaitsRaise()).isFalse();
+  }
+
+  @Test
   void revisionCannotBeRaisedBeyondTheLast() {
     assertThatThrownBy(() -> restore(new EtcdBuckets().put("a", 2, 2, 1, 0), Long.MAX_VALUE))
         .isInstanceOf(BackupException.class)

@@ -304,7 +304,8 @@ final class MemberAssembly {
             config.get(FeatureGates.LEASE_CHECKPOINT),
             config.get(FeatureGates.COMPACT_HASH_CHECK),
             joined,
-            config.get(HistoryOptions.COMPARISONS)),
+            config.get(HistoryOptions.COMPARISONS),
+            config.get(RepairOptions.RAISE_REVISION_BY)),
         config.get(HistoryOptions.COMPACTION),
         plan.kernel().withIndexBytes(indexBytes()),
         new KernelOptions.Flush(

@@ -95,13 +95,16 @@ final class ArchiveCommandsTest {
     }
   }
 
-  private static EmbeddedServer start(Path data, Path archive) throws StartException {
-    return EmbeddedServer.start(
-        "--data-dir=" + data,
-        "--backend=lmdb",
-        "--log-level=fatal",
-        "--archive-url=" + archive.toUri(),
-        "--archive-key-file=" + source.resolve("key"));
+  private static EmbeddedServer start(Path data, Path archive, String... more)
+      throws StartException {
+    Stream<String> usual =
+        Stream.of(
+            "--data-dir=" + data,
+            "--backend=lmdb",
+            "--log-level=fatal",
+            "--archive-url=" + archive.toUri(),
+            "--archive-key-file=" + source.resolve("key"));
+    return EmbeddedServer.start(Stream.concat(usual, Stream.of(more)).toArray(String[]::new));
   }
 
   private static <T> T join(CompletionStage<T> stage) {
@@ -298,10 +301,33 @@ final class ArchiveCommandsTest {
     }
 
     try (var second = start(directory.resolve("second"), archive)) {
-      assertThat(second.client().put("key", "second")).isGreaterThan(used).isLessThan(1L << 53);
+      assertThat(second.client().put("key", "second")).isBetween(used + 1, 99_999_999_999_999L);
     }
     assertThat(ok(restore("unbumped", timeline, "--bump-revision=0")).err())
         .contains("highest-archived-revision");
+  }
+
+  @Test
+  void restoreAndTakeoverAddExactlyTheGivenNumber() throws Exception {
+    assertThat(error(restore("reused", "--raise-revision-by=2"))).contains("more than 2");
+    assertThat(error(restore("both", "--raise-revision-by=9", "--bump-revision=9")))
+        .contains("mutually exclusive");
+    ok(restore("data", "--raise-revision-by=1000"));
+
+    try (var restored = start(directory.resolve("data"), archive)) {
+      assertThat(restored.client().put("key", "restored")).isEqualTo(1003);
+      awaitBases(archive, 2);
+    }
+    try (var forced =
+        start(
+            directory.resolve("data"), archive, "--force-new-cluster", "--raise-revision-by=50")) {
+      assertThat(forced.client().put("key", "forced")).isEqualTo(1054);
+      awaitBases(archive, 3);
+    }
+
+    try (Stream<Path> timelines = Files.list(archive)) {
+      assertThat(timelines.filter(Files::isDirectory)).hasSize(3);
+    }
   }
 
   private String[] restore(String data, String... options) {

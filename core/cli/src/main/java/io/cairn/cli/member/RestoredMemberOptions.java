@@ -40,6 +40,12 @@ public final class RestoredMemberOptions {
                 "N",
                 "0 keeps revision and history, as a move needs. Otherwise the new cluster compacts"
                     + " the history, and takes a revision from the clock, or one above N."))
+        .addOption(
+            text(
+                SnapshotRestore.RAISE_BY,
+                "N",
+                "Add exactly N to the revision, and compact; for clients that keep revisions in 32"
+                    + " bits. N must exceed the writes since the restored state."))
         .addOption(text(NAME, "NAME", "The member's name; default '" + NAME_DEFAULT + "'."))
         .addOption(
             text(

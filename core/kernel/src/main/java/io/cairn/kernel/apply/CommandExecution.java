@@ -172,10 +172,10 @@ final class CommandExecution {
         mutations.add(EngineFlusher.number(Tables.ARCHIVE_TIMELINE, id));
         yield new HeaderResult(header(keys.revision()));
       }
-      case Command.RaiseRevision(long clockMicros) -> {
+      case Command.RaiseRevision(long target) -> {
         if (registries.members().awaitsRaise()) {
           registries.members().raised(mutations);
-          keys.skipTo(RevisionRaise.after(keys.revision(), clockMicros));
+          keys.skipTo(RevisionRaise.after(keys.revision(), target));
           // The operator has chosen this history, and it must not continue the archive of another.
           var _ =
               registries.alarms().apply(Alarm.Action.DEACTIVATE, AlarmRegistry.DISPUTE, mutations);

@@ -45,6 +45,7 @@ public final class MemberLifecycle {
   public MemberLifecycle(
       ServiceContext context,
       MemberRegistry members,
+      RevisionRaise raise,
       PeerNetwork network,
       long incarnation,
       JoinMode joinMode,
@@ -67,7 +68,7 @@ public final class MemberLifecycle {
                 members.newestLevel()),
             () -> FirstUse.confirm(labels, context, members),
             context.proposer(),
-            new RevisionRaise(context, members)::complete,
+            raise::complete,
             context.scheduler(),
             context.background(),
             context.log(),

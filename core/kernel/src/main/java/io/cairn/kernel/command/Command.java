@@ -131,7 +131,7 @@ public sealed interface Command<R> {
    * Skips revisions and compacts the history, if a restore or a takeover has demanded that. It
    * needs no feature, because only a release that knows it can have made the demand.
    */
-  record RaiseRevision(long clockMicros) implements Command<HeaderResult> {}
+  record RaiseRevision(long target) implements Command<HeaderResult> {}
 
   /**
    * Changes users and roles, or issues a token.

@@ -130,7 +130,7 @@ final class CommandBodies {
       case PluginLogin(var login) -> AuthBodies.write(out, login);
       case InitialUsers(var changes) -> AuthBodies.write(out, changes);
       case ReplacePermissions replace -> AuthBodies.write(out, replace.grant());
-      case Command.RaiseRevision(long micros) -> out.number(1, micros);
+      case Command.RaiseRevision(long target) -> out.number(1, target);
       case RaiseLevel(int level) -> out.number(1, level);
       case Auth(var request) -> AuthBodies.write(out, request);
       case ClusterVersion version -> out.text(1, version.version());

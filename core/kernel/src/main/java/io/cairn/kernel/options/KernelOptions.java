@@ -55,6 +55,8 @@ public record KernelOptions(
    * @param joinedMembers the member list that this member received when it joined. The list is used
    *     until those members appear in the registry
    * @param comparisons how often the leader compares the members' data
+   * @param raiseDistance what a raise that this member proposes adds to the revision; 0 lets the
+   *     clock choose
    */
   public record Cluster(
       String name,
@@ -64,7 +66,8 @@ public record KernelOptions(
       boolean leaseCheckpoints,
       boolean corruptionAlarms,
       List<Member> joinedMembers,
-      Comparisons comparisons) {
+      Comparisons comparisons,
+      long raiseDistance) {
     /** Copies the lists. */
     public Cluster {
       clientUrls = List.copyOf(clientUrls);
@@ -90,7 +93,8 @@ public record KernelOptions(
           leaseCheckpoints,
           false,
           joinedMembers,
-          Comparisons.DEFAULT);
+          Comparisons.DEFAULT,
+          0);
     }
   }
 

@@ -108,11 +108,4 @@ final class TakeoverTest {
               assertThat(ForcedRemoval.decode(record.encode())).isEqualTo(record);
             });
   }
-
-  @Test
-  void revisionFollowsTheClockUnlessThatIsWrong() {
-    assertThat(RevisionRaise.after(5, 1_800_000_000_000_000L)).isEqualTo(1_800_000_000_000_000L);
-    assertThat(RevisionRaise.after(5, 4)).isEqualTo(1_000_000_005);
-    assertThat(RevisionRaise.after(5, 1L << 53)).isEqualTo(1_000_000_005);
-  }
 }

@@ -46,7 +46,8 @@ public final class TestOptions {
             leaseCheckpoints,
             corruptionAlarms,
             List.of(),
-            comparisons),
+            comparisons,
+            0),
         DEFAULTS.retention(),
         memory,
         flush);

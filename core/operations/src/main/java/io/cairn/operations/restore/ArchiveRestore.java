@@ -19,7 +19,8 @@ public final class ArchiveRestore {
   /** Creates {@code member} from the state that the options of {@code archive} select. */
   public static void into(RestoredMember member, OpenArchive archive)
       throws IOException, ToolException {
-    long givenBump = archive.options().bump();
+    RestoreOptions options = archive.options();
+    long givenBump = options.bump();
     ArchiveReader reader = archive.reader(archive.timeline());
     OpenArchive.Selection selected = archive.select(reader, OpenArchive.Selectors.TO);
     long revision = selected.point().revision();
@@ -27,7 +28,14 @@ public final class ArchiveRestore {
     // The archive can grow between the restores of two members, which must get the same content.
     long bump =
         givenBump > 0 && member.founders().size() == 1 ? Math.max(givenBump, highest) : givenBump;
-    if (bump == 0 && revision < highest) {
+    if (options.distance() > 0 && revision + options.distance() <= highest) {
+      throw new ToolException(
+          ("the archive goes on to revision %d, so the restored cluster would use revisions again;"
+                  + " %s must be more than %d")
+              .formatted(highest, SnapshotRestore.RAISE_BY, highest - revision),
+          ToolException.ARGUMENTS);
+    }
+    if (!options.raises() && revision < highest) {
       archive
           .log()
           .warn(
@@ -43,7 +51,10 @@ public final class ArchiveRestore {
       archive.reportDamage(reader);
       Restoration restoration =
           new Restoration(
-              bump == 0 ? state.withHistory() : state.withoutHistory(), member.founders(), bump);
+                  options.raises() ? state.withoutHistory() : state.withHistory(),
+                  member.founders(),
+                  bump)
+              .raisingBy(options.distance());
       var _ =
           member.create(
               engine -> archive.step("restoring", () -> restoration.fill(engine, (_, _) -> {})));
@@ -56,16 +67,21 @@ public final class ArchiveRestore {
               field("archived-revision", state.revision()),
               field("archived-time", Instant.ofEpochMilli(state.millis())),
               field("keys", state.keyCount()),
-              field("raises-revision", bump > 0));
+              field("raises-revision", options.raises()));
     }
     if (member.founders().size() > 1) {
       archive
           .log()
           .info(
               "use these options to restore the other members to the same state",
-              field(
-                  "option",
-                  selected.option() + (bump == Restoration.RAISE ? "" : " " + BUMP + " " + bump)));
+              field("option", selected.option() + raiseOption(options)));
     }
+  }
+
+  private static String raiseOption(RestoreOptions options) {
+    if (options.distance() > 0) {
+      return " " + SnapshotRestore.RAISE_BY + " " + options.distance();
+    }
+    return options.bump() == Restoration.RAISE ? "" : " " + BUMP + " " + options.bump();
   }
 }

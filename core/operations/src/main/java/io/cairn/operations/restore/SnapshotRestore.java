@@ -21,16 +21,15 @@ import java.nio.file.attribute.FileTime;
 public final class SnapshotRestore {
   public static final String SKIP_HASH_CHECK = "--skip-hash-check";
   public static final String BUMP = "--bump-revision";
+  public static final String RAISE_BY = "--raise-revision-by";
   public static final String MARK_COMPACTED = "--mark-compacted";
 
   private final String path;
-  private final long bump;
-  private final boolean skipsHash;
+  private final RestoreOptions options;
 
   public SnapshotRestore(String path, RestoreOptions options) {
     this.path = path;
-    this.bump = options.bump();
-    this.skipsHash = options.skipsHash();
+    this.options = options;
   }
 
   /** Verifies the hash of the backup, and then creates {@code member} from it. */
@@ -43,23 +42,23 @@ public final class SnapshotRestore {
         field("backend", member.backendName()));
     try (BackupFile file = BackupFile.open(path)) {
       FileTime verified = modified();
-      progress.plan(skipsHash ? 2 : 3);
+      progress.plan(options.skipsHash() ? 2 : 3);
       Backup backup =
           Backup.open(
-              skipsHash
+              options.skipsHash()
                   ? DatabaseReader.open(file)
                   : reading(file, progress, "verifying", () -> DatabaseReader.openVerified(file)));
       judge(backup, log);
-      Restoration.Content content =
-          restore(
-              new Restoration(backup, member.founders(), bump), file, verified, member, progress);
+      Restoration restoration =
+          new Restoration(backup, member.founders(), options.bump()).raisingBy(options.distance());
+      Restoration.Content content = restore(restoration, file, verified, member, progress);
       log.info(
           "restored snapshot",
           field("path", path),
           field("data-dir", member.dataDir().toString()),
           field("backend", member.backendName()),
           field("revision", content.revision()),
-          field("raises-revision", bump > 0));
+          field("raises-revision", options.raises()));
     } catch (BackupException | StorageException | IllegalStateException e) {
       throw new ToolException(e.getMessage(), e);
     } catch (IOException e) {

@@ -53,9 +53,15 @@ public record FirstStateOptions(String source, List<String> arguments, String id
       SECTION.derive(FirstStateOptions::read);
 
   private static final List<String> FOR_ARCHIVE =
-      List.of("allow-unencrypted", "bump-revision", "timeline", "to-revision", "to-time");
+      List.of(
+          "allow-unencrypted",
+          "bump-revision",
+          "raise-revision-by",
+          "timeline",
+          "to-revision",
+          "to-time");
   private static final List<String> FOR_FILE =
-      List.of("bump-revision", "mark-compacted", "skip-hash-check");
+      List.of("bump-revision", "mark-compacted", "raise-revision-by", "skip-hash-check");
 
   private static Optional<FirstStateOptions> read(Settings values) {
     String source = RESTORE.of(values);

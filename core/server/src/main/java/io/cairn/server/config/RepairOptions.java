@@ -2,6 +2,7 @@
 package io.cairn.server.config;
 
 import io.cairn.distribution.config.ConfigException;
+import io.cairn.kernel.cluster.RevisionRaise;
 import io.cairn.kernel.directory.Repairs;
 import io.cairn.server.option.Flag;
 import io.cairn.server.option.OptionSection;
@@ -30,6 +31,14 @@ public final class RepairOptions {
   public static final Flag<Boolean> ACCEPT_DATA_LOSS =
       SECTION.bool(
           "accept-data-loss", false, "Continue a recovery that may lose acknowledged writes.");
+  public static final Flag<Long> RAISE_REVISION_BY =
+      SECTION.add(
+          Option.of(
+              "raise-revision-by",
+              Option.Type.UNSIGNED,
+              "0",
+              "What a takeover or another recovery adds to the revision; 0: the clock chooses."),
+          RepairOptions::distance);
   public static final Flag<Integer> LIMIT =
       SECTION.add(
           Option.number(
@@ -37,6 +46,14 @@ public final class RepairOptions {
           RepairOptions::limit);
 
   private RepairOptions() {}
+
+  private static long distance(Settings values, String name) {
+    if (Long.compareUnsigned(values.number(name), RevisionRaise.ORDINARY_LIMIT) > 0) {
+      throw ConfigException.invalid(
+          RAISE_REVISION_BY + " must be at most " + RevisionRaise.ORDINARY_LIMIT);
+    }
+    return values.number(name);
+  }
 
   private static int limit(Settings values, String name) {
     if (values.number(name) > Repairs.LIMIT_MAX) {

@@ -59,6 +59,10 @@ final class InitialRestoreIT {
     try (EmbeddedServer bumped = start("c", restore, bump)) {
       assertThat(bumped.client().put("key", "next")).isGreaterThan(103);
     }
+    try (EmbeddedServer exact =
+        start("d", restore, "--initial-restore-options=raise-revision-by=100")) {
+      assertThat(exact.client().put("key", "next")).isEqualTo(103);
+    }
     assertThat(directory).isDirectoryNotContaining("glob:**-probe");
   }
 

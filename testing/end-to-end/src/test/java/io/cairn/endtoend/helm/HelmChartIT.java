@@ -84,6 +84,7 @@ final class HelmChartIT {
           restore.revision=7                                       | restore.from
           restore.from=archive                                     | archive.url
           restore.from=file,restore.path=a.db                      | restore.claim
+          restore.raiseRevisionBy=9                                | restore.raiseRevisionBy
           """)
   void wrongValuesAreRefused(String values, String named) {
     assertThatThrownBy(() -> helm.run("template", Helm.CHART, "--set=" + values))

@@ -298,7 +298,8 @@ public final class SimulatedServer implements MemberHost {
             rng.below(4) != 0,
             true,
             joined,
-            options.comparisons()),
+            options.comparisons(),
+            0),
         options.retention(),
         new KernelOptions.Memory(
             knobs.recentBytes(), Math.max(CACHE_BYTES_MIN, Scale.bytes(CACHE_BYTES))),

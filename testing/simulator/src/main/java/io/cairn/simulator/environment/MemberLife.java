@@ -31,7 +31,7 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
   private static final String APPLY_LANE = "apply";
 
   /** The wall-clock time at which the simulation begins. */
-  public static final long WALL_ORIGIN_MILLIS = 1_700_000_000_000L;
+  public static final long WALL_ORIGIN_MILLIS = 1_800_000_000_000L;
 
   /**
    * The properties of a member's machine.
