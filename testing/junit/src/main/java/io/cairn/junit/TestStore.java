@@ -2,6 +2,7 @@
 package io.cairn.junit;
 
 import io.cairn.client.CairnClient;
+import io.cairn.kernel.lease.LeaseRegistry.Lease;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
@@ -277,7 +278,8 @@ public final class TestStore implements AutoCloseable {
   }
 
   private Set<Long> leases(StoreMember leader) {
-    return new TreeSet<>(await(leader.kernel().lease().list(Caller.LOCAL)).ids());
+    // The service would need a majority, which the test may have taken away.
+    return new TreeSet<>(leader.kernel().leases().listLeases().stream().map(Lease::id).toList());
   }
 
   /** Returns the leader's member number, or 0 if there is no leader. */

@@ -213,7 +213,7 @@ final class Side implements AutoCloseable {
     return allLeases().stream().filter(Mark::isReserved).toList();
   }
 
-  /** A member lists the leases from its local state, so a linearizable read comes first. */
+  /** etcd lists the leases from its local state, so a linearizable read comes first. */
   private Set<Long> allLeases() throws InterruptedException {
     long current = header().memberId();
     LeaseService.Leases leases = await(store().lease().list(LOCAL));

@@ -268,7 +268,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
 
   @Override
   public CompletionStage<Leases> list(Caller caller) {
-    return identify(caller, identity -> reads.run(() -> list(caller, identity)));
+    return identify(caller, identity -> StoreFutures.then(barrier.pass(caller), _ -> reads.run(() -> list(caller, identity))));
   }
 
   private CompletableFuture<Leases> list(Caller caller, Identity identity) {
@@ -287,15 +287,15 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
   }
 
   /** Reads linearizably whether a key in {@code range} is attached to a lease. */
-  public CompletionStage<Boolean> hasKeyIn(long id, KeyRange range, Caller.Call call) {
+  public CompletionStage<Boolean> hasKeyIn(long id, KeyRange range, Caller caller) {
     AttachedKeys keys = AttachedKeys.published(statePublisher);
     // The scan stops for a call that has ended, so abandoned requests do not pile up.
     return StoreFutures.then(
-        barrier.pass(),
+        barrier.pass(caller),
         _ ->
             reads.run(() ->
                 CompletableFuture.completedFuture(
-                    !keys.allMatch(id, key -> !call.ended() && !range.contains(key)))));
+                    !keys.allMatch(id, key -> !caller.call().ended() && !range.contains(key)))));
   }
 
   /** Handles a keep-alive that another member has forwarded to the leader. */
@@ -355,7 +355,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
 
     @Override
     public void locally(CompletableFuture<TimeToLive> result, Runnable again) {
-      renewer.timeToLive(id, keys, result);
+      renewer.timeToLive(id, keys, result, again);
     }
 
     @Override

@@ -128,10 +128,11 @@ final class LeaseRenewer {
    */
   CompletionStage<PeerResponse> serve(PeerRequest.TimeToLive request) {
     CompletableFuture<TimeToLive> found = new CompletableFuture<>();
+    Runnable notHere = () -> refuse(found, new Reason.NotLeader());
     if (isKeeping()) {
-      timeToLive(request.lease(), request.keys(), found);
+      timeToLive(request.lease(), request.keys(), found, notHere);
     } else {
-      refuse(found, new Reason.NotLeader());
+      notHere.run();
     }
     return found.thenApply(left ->
         new PeerResponse.TimeToLive(left.ttlSeconds(), left.grantedTtlSeconds(), left.keys()));
@@ -145,35 +146,37 @@ final class LeaseRenewer {
    *     incomplete
    */
   void renew(long id, long revision, CompletableFuture<KeptAlive> result, Runnable again) {
-    whenConfirmed(id, result, again, index -> renewAt(index, id, revision, result, again));
+    // The lease must not expire while its renewal waits. Extending it is always safe.
+    whenConfirmed(() -> clock.extend(id), result, again, index -> renewAt(index, id, revision, result, again));
   }
 
-  /** Reports the remaining time of a lease, with its keys if requested. */
-  void timeToLive(long id, boolean withKeys, CompletableFuture<TimeToLive> result) {
-    whenApplied(
-        consensus.status().committedIndex(),
-        result,
+  /**
+   * Reports the remaining time of a lease, with its keys if requested. This needs a confirmation too:
+   * a deposed leader would report that a newer lease has expired.
+   */
+  void timeToLive(long id, boolean withKeys, CompletableFuture<TimeToLive> result, Runnable again) {
+    Consumer<State> respond =
         state ->
             StoreFutures.relay(
                 withKeys
                     ? reads.run(() -> findTimeToLive(id, true, state))
                     : findTimeToLive(id, false, state),
-                result));
+                result);
+    whenConfirmed(() -> {}, result, again, index -> whenApplied(index, result, respond));
   }
 
   /**
    * Runs {@code action} with a read index, once a majority has confirmed that this member leads.
    */
   private void whenConfirmed(
-      long id, CompletableFuture<KeptAlive> result, Runnable again, LongConsumer action) {
+      Runnable beforeWait, CompletableFuture<?> result, Runnable again, LongConsumer action) {
     long term = clock.term();
     long known = consensus.tryReadIndex();
     if (known != Consensus.NO_INDEX && leadsIn(term)) {
       action.accept(known); // A sole voter needs no confirmation.
       return;
     }
-    // The lease must not expire while its renewal waits. Extending it is always safe.
-    clock.extend(id);
+    beforeWait.run();
     var _ =
         confirmation
             .readIndex()

@@ -282,14 +282,14 @@ public final class MaintenanceFacade implements MaintenanceService {
         ? StoreFutures.refused(refusal)
         : context
             .callers()
-            .administer(caller, _ -> StoreFutures.then(passBarrier(), _ -> backup(caller.call())));
+            .administer(caller, _ -> StoreFutures.then(passBarrier(caller), _ -> backup(caller.call())));
   }
 
   /** A member that is cut off would otherwise save an old state, and report success. */
-  private CompletableFuture<State> passBarrier() {
+  private CompletableFuture<State> passBarrier(Caller caller) {
     return context
         .barrier()
-        .pass()
+        .pass(caller)
         .exceptionallyCompose(failure ->
             StoreFutures.cause(failure) instanceof StoreException refusal
                     && refusal.reason() instanceof Reason.Stopped
@@ -318,15 +318,15 @@ public final class MaintenanceFacade implements MaintenanceService {
         caller,
         () ->
             switch (action) {
-              case VALIDATE -> validated(version, this::downgraded);
-              case ENABLE -> validated(version, target -> prepare(caller, target.text() + ".0"));
+              case VALIDATE -> validated(caller, version, this::downgraded);
+              case ENABLE -> validated(caller, version, target -> prepare(caller, target.text() + ".0"));
               case CANCEL -> prepare(caller, "");
               case UNKNOWN -> StoreFutures.refused(new Reason.UnknownAction());
             });
   }
 
   private CompletableFuture<Downgrade> validated(
-      String text, Function<Version, CompletableFuture<Downgrade>> next) {
+      Caller caller, String text, Function<Version, CompletableFuture<Downgrade>> next) {
     Version target = Downgrades.parse(text).orElse(null);
     if (target == null) {
       return StoreFutures.refused(new Reason.DowngradeVersionMalformed());
@@ -335,7 +335,7 @@ public final class MaintenanceFacade implements MaintenanceService {
       return StoreFutures.refused(new Reason.ClusterVersionUnknown());
     }
     return StoreFutures.then(
-        context.barrier().pass(),
+        context.barrier().pass(caller),
         state -> {
           Reason refusal = Downgrades.rejectionFor(parts.members().membership(), target);
           return refusal != null ? StoreFutures.refused(refusal) : next.apply(target);

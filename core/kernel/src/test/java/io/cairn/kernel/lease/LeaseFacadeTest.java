@@ -218,7 +218,30 @@ final class LeaseFacadeTest {
     assertThat(served).isDone();
     var later = world.leases.timeToLive(Caller.LOCAL, 1, false).toCompletableFuture();
     world.publish(2);
-    assertThat(later).isCompletedWithValueMatching(found -> found.ttlSeconds() == 59);
+    assertThat(world.done(later).ttlSeconds()).isEqualTo(59);
+  }
+
+  @Test
+  void leaderThatNoMajorityConfirmsDoesNotCallALeaseExpired() {
+    world.confirmsLeadership = false;
+
+    var asked = world.leases.timeToLive(Caller.LOCAL, 1, false).toCompletableFuture();
+    world.time.run();
+
+    assertThat(reasonOf(asked)).isEqualTo(new Reason.NotPrimaryLessor());
+  }
+
+  @Test
+  void memberThatLagsListsLeasesAfterItHasCaughtUp() {
+    world.follow(3, 9);
+    world.committedAhead = 1;
+
+    var listed = world.leases.list(Caller.LOCAL);
+    world.time.run();
+    world.registry.grant(1, 60, 1, new ArrayList<>());
+    world.publish(3);
+
+    assertThat(world.done(listed).ids()).containsExactly(1L);
   }
 
   @Test

@@ -59,12 +59,12 @@ final class LeaseFailoverTest {
     second.attach(1, "k");
     first.passMillisAndApply(4_000);
 
-    TimeToLive found = second.timeToLive(1);
+    TimeToLive found = timeToLiveAtFollower(1);
 
     assertThat(found.ttlSeconds()).isBetween(5L, 6L);
     assertThat(found.grantedTtlSeconds()).isEqualTo(10);
     assertThat(found.keys()).containsExactly(Bytes.utf8("k"));
-    assertThat(second.timeToLive(99).ttlSeconds()).isEqualTo(-1);
+    assertThat(timeToLiveAtFollower(99).ttlSeconds()).isEqualTo(-1);
     assertThat(renewAtFollower(99).ttlSeconds()).isZero();
   }
 
@@ -239,6 +239,12 @@ final class LeaseFailoverTest {
    * Renews a lease at the second member, which forwards the request to the first. The first member
    * is the leader and has its own lanes.
    */
+  private TimeToLive timeToLiveAtFollower(long id) {
+    var asked = second.leases.timeToLive(Caller.LOCAL, id, true);
+    first.time.run();
+    return second.done(asked);
+  }
+
   private KeptAlive renewAtFollower(long id) {
     CompletableFuture<KeptAlive> renewal = second.keepAlive(id);
     first.time.run();

@@ -179,6 +179,15 @@ final class MaintenanceFacadeTest {
   }
 
   @Test
+  void backupWaitsForTheNextLeader() {
+    world.consensus().electDuringNextRead();
+
+    try (var backup = world.done(maintenance.backup(Caller.LOCAL))) {
+      assertThat(world.done(backup.next()).data().length()).isPositive();
+    }
+  }
+
+  @Test
   void noKeyIsServedWhileTheDataIsDisputed() {
     var watch = world.kernel().watch().open(Caller.LOCAL, () -> {});
     RangeRequest read = RangeRequest.of(KeyRange.single(Bytes.utf8("k")));

@@ -35,6 +35,7 @@ public class InlineConsensus implements Consensus {
 
   private final List<Entry> log = new ArrayList<>();
   private boolean isCutOff;
+  private boolean isElecting;
   private final List<CommittedEntry> held = new ArrayList<>();
   private final Map<Long, Long> acknowledged = new TreeMap<>();
   private final Map<Long, Duration> silences = new TreeMap<>();
@@ -118,6 +119,11 @@ public class InlineConsensus implements Consensus {
     isCutOff = true;
   }
 
+  /** Fails the next request for a read index, as an election does. */
+  public synchronized void electDuringNextRead() {
+    isElecting = true;
+  }
+
   /** Reports how long a member has been silent. */
   public synchronized void silence(long member, Duration duration) {
     silences.put(member, duration);
@@ -196,6 +202,11 @@ public class InlineConsensus implements Consensus {
 
   @Override
   public synchronized CompletionStage<Long> readIndex() {
+    if (isElecting) {
+      isElecting = false;
+      return CompletableFuture.failedFuture(
+          new ConsensusException(ConsensusException.Kind.LEADER_CHANGED, "the test has elected"));
+    }
     if (isCutOff) {
       return CompletableFuture.failedFuture(
           new ConsensusException(ConsensusException.Kind.TIMED_OUT, "the test has cut it off"));
@@ -208,7 +219,7 @@ public class InlineConsensus implements Consensus {
 
   @Override
   public synchronized long tryReadIndex() {
-    return stopped || isCutOff ? NO_INDEX : log.size();
+    return stopped || isCutOff || isElecting ? NO_INDEX : log.size();
   }
 
   @Override

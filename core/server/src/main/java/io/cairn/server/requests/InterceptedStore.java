@@ -155,7 +155,7 @@ record InterceptedStore(
     /** Fails with a refusal, so that an outage does not count as a fault of the plugin. */
     private CompletionStage<Boolean> hasKeyIn(Caller caller, long id, KeyRange range) {
       return leases
-          .hasKeyIn(id, range, caller.call())
+          .hasKeyIn(id, range, caller)
           .exceptionally(failure -> {
             throw Refusal.UNAVAILABLE.because(
                 "the keys of the lease cannot be read: "
