@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensusraft.runtime;
 
+import io.cairn.consensusraft.log.LogOpening;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.ConsensusOptions;
-import io.cairn.spi.consensus.ConsensusPlugin;
+import io.cairn.spi.consensus.ReplayableLogPlugin;
+import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.consensus.StoppedMember;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.Lane;
@@ -12,9 +14,10 @@ import io.cairn.spi.environment.Rng;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginDescriptor;
+import java.util.function.Supplier;
 
 /** The Raft consensus plugin. It stores the log in the member's data directory. */
-public final class RaftPlugin implements ConsensusPlugin {
+public final class RaftPlugin implements ReplayableLogPlugin {
   private final RaftSizes sizes;
 
   /** Creates the plugin with the size limits of a server. */
@@ -63,6 +66,20 @@ public final class RaftPlugin implements ConsensusPlugin {
   @Override
   public void beginLog(PluginContext context, ConsensusOptions options, AppliedPoint point) {
     RaftConsensus.begin(options, point, context.get(Disk.class), new CallersLane(), context.log());
+  }
+
+  @Override
+  public long truncatedIndex(PluginContext context, ConsensusOptions options) {
+    return LogOpening.cutIndex(options, sizes.wal(), context.get(Disk.class));
+  }
+
+  @Override
+  public void replayLog(
+      PluginContext context,
+      ConsensusOptions options,
+      AppliedPoint applied,
+      Supplier<StateMachine> machine) {
+    OfflineReplay.run(context, options, sizes.wal(), new CallersLane(), applied, machine);
   }
 
   /** Runs tasks on the calling thread. */

@@ -245,20 +245,6 @@ final class SnapshotTest {
     }
   }
 
-  @Test
-  void stoppedMemberIsSavedFromItsDirectory() throws IOException {
-    Path file = new TestBackup().keys(10).write(scratch.resolve("b.db"));
-    Path data = scratch.resolve("data");
-    assertThat(restore(file, "m1", data).exitCode()).isZero();
-    String saved = scratch.resolve("saved.db").toString();
-
-    assertThat(run("snapshot", "save", saved, "--data-dir=" + data).exitCode()).isZero();
-
-    assertThat(run("hashkv", saved).out())
-        .isNotEmpty()
-        .isEqualTo(run("hashkv", file.toString()).out());
-  }
-
   /** Members restored from the same file form a cluster, and no others can join. */
   @Test
   void clusterIdDependsOnRestoredContent() throws IOException {

@@ -215,7 +215,7 @@ final class Replica implements AutoCloseable {
             transfers,
             new ApplyMetrics(
                 environment.time(), environment.log(), environment.warnings().applyNanos()),
-            traces,
+            traces::applied,
             journal);
     this.imageKeeper =
         parts

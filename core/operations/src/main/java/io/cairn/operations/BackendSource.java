@@ -38,6 +38,16 @@ public interface BackendSource {
     return List.of();
   }
 
+  /**
+   * Returns the plugins that read the log of a stopped member.
+   *
+   * @param consensus empty for the distribution's default engine
+   * @throws ToolException if there is no such engine
+   */
+  default OfflineLog log(String consensus, Optional<Path> pluginsDir) throws ToolException {
+    throw new ToolException("this distribution cannot read the log of a member");
+  }
+
   /** An open archive. The caller closes the store. */
   record Archive(String url, ObjectStore store, ArchiveKeys keys) {}
 

@@ -9,6 +9,7 @@ import io.cairn.member.Bootstrap;
 import io.cairn.member.InitialCluster;
 import io.cairn.member.StartRefusal;
 import io.cairn.operations.ClusterFounding;
+import io.cairn.operations.OfflineLog;
 import io.cairn.operations.ToolException;
 import io.cairn.server.config.ClusterOptions;
 import io.cairn.server.config.Configuration;
@@ -36,11 +37,6 @@ import java.util.Optional;
  * creates an empty cluster.
  */
 public final class RestoredFounding implements ClusterFounding {
-  // The consensus options require timing values, but these values do not affect the log that is
-  // written.
-  private static final int HEARTBEAT_MILLIS = 100;
-  private static final int ELECTION_MILLIS = 1_000;
-
   private final ToolParts parts;
   private final String consensus;
   private final Optional<Path> pluginsDir;
@@ -124,22 +120,7 @@ public final class RestoredFounding implements ClusterFounding {
   @Override
   public void beginLog(Disk disk, MemberIdentity self, AppliedPoint point, EventLog log)
       throws ToolException {
-    ConsensusOptions options =
-        new ConsensusOptions(
-            self.clusterId(),
-            self.memberId(),
-            self.incarnation(),
-            self.boot(),
-            List.of(),
-            HEARTBEAT_MILLIS,
-            ELECTION_MILLIS,
-            true,
-            ELECTION_MILLIS,
-            0,
-            0,
-            0,
-            false,
-            true);
+    ConsensusOptions options = OfflineLog.optionsOf(self);
     Configuration settings = parts.configure(List.of(), pluginsDir);
     try {
       engine(settings, consensus).beginLog(PluginContext.of(settings, disk, log), options, point);

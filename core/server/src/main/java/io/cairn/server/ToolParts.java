@@ -7,6 +7,7 @@ import io.cairn.environment.JsonEventLog;
 import io.cairn.environment.SystemTime;
 import io.cairn.environment.ThreadLanes;
 import io.cairn.operations.BackendSource;
+import io.cairn.operations.OfflineLog;
 import io.cairn.operations.ToolException;
 import io.cairn.server.config.ArchiveSettings;
 import io.cairn.server.config.Configuration;
@@ -16,6 +17,8 @@ import io.cairn.server.plugins.Choice;
 import io.cairn.server.plugins.Installed;
 import io.cairn.server.plugins.PluginException;
 import io.cairn.server.plugins.Plugins;
+import io.cairn.spi.auth.AccessPlugin;
+import io.cairn.spi.consensus.ConsensusPlugin;
 import io.cairn.spi.decorator.StorageDecorator;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.plugin.Option;
@@ -114,6 +117,20 @@ public final class ToolParts implements BackendSource {
           ((StorageBackend) stack.backend().plugin()).configure(contextOf(settings)),
           decorator -> ((StorageDecorator) decorator.plugin()).configure(contextOf(settings)));
     } catch (IllegalArgumentException | IllegalStateException e) {
+      throw new ToolException(e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public OfflineLog log(String consensus, Optional<Path> pluginsDir) throws ToolException {
+    Configuration settings = configure(List.of(), pluginsDir);
+    Plugins installed = settings.plugins();
+    try {
+      return new OfflineLog(
+          (ConsensusPlugin) installed.choose(Choice.CONSENSUS, consensus).plugin(),
+          installed.all(Kind.AUTH).stream().map(each -> (AccessPlugin) each.plugin()).findFirst(),
+          settings);
+    } catch (PluginException e) {
       throw new ToolException(e.getMessage(), e);
     }
   }

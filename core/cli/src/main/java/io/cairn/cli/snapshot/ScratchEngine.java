@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.snapshot;
 
-import static io.cairn.spi.environment.EventLog.field;
-
+import io.cairn.cli.command.ScratchDirectory;
 import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.member.RestoredMemberOptions;
 import io.cairn.environment.FileDisk;
@@ -20,12 +19,9 @@ import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageView;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
@@ -35,8 +31,6 @@ import picocli.CommandLine.ParseResult;
  * owner.
  */
 public final class ScratchEngine implements AutoCloseable {
-  private static final String DIRECTORY = "--scratch-dir";
-
   /**
    * A placeholder member, because a backup file must name at least one. A restore replaces the
    * placeholder.
@@ -45,12 +39,8 @@ public final class ScratchEngine implements AutoCloseable {
       List.of(
           MemberChange.ofInitialMember(1, "default", List.of("http://localhost:2380")).encode());
 
-  private final Path directory;
+  private final ScratchDirectory scratch;
   private final StorageBackend backend;
-  private final EventLog log;
-
-  /** A shutdown hook that removes the unencrypted data if the process is interrupted. */
-  private final Thread cleanup = new Thread(this::remove);
 
   private @Nullable StorageEngine engine;
 
@@ -62,22 +52,12 @@ public final class ScratchEngine implements AutoCloseable {
         backends.require(
             arguments.matchedOptionValue(RestoredMemberOptions.BACKEND, ""),
             SharedOptions.path(arguments, SharedOptions.PLUGINS_DIR));
-    Path parent = SharedOptions.path(arguments, DIRECTORY).orElse(defaultParent).toAbsolutePath();
-    if (!Files.isDirectory(parent)) {
-      throw new ToolException("the directory '" + parent + "' does not exist");
-    }
-    this.directory = Files.createTempDirectory(parent, "cairn-scratch-");
-    this.log = log;
-    Runtime.getRuntime().addShutdownHook(cleanup);
+    this.scratch = new ScratchDirectory(arguments, defaultParent, log);
   }
 
   public static CommandSpec addOptions(CommandSpec command, String defaultParent) {
     return command
-        .addOption(
-            SharedOptions.text(
-                DIRECTORY,
-                "DIR",
-                "Where a temporary copy of the store is kept; by default " + defaultParent + "."))
+        .addOption(ScratchDirectory.option(defaultParent))
         .addOption(
             SharedOptions.text(
                 RestoredMemberOptions.BACKEND,
@@ -87,12 +67,12 @@ public final class ScratchEngine implements AutoCloseable {
 
   /** The directory, which may hold other temporary files too. */
   public Path directory() {
-    return directory;
+    return scratch.path();
   }
 
   /** Creates the engine, and writes {@code source} to it. */
   public Restoration.Content fill(RestoreSource source) throws IOException {
-    FileDisk disk = new FileDisk(directory);
+    FileDisk disk = new FileDisk(directory());
     disk.createDirectories("engine");
     StorageEngine opened = OfflineEngine.open(disk, backend, "engine");
     engine = opened;
@@ -102,32 +82,16 @@ public final class ScratchEngine implements AutoCloseable {
   /** Verifies the result of {@link #fill} by reading it back, and opens a view of the engine. */
   public StorageView verify(Restoration.Content content, ProgressLine progress) {
     StorageEngine filled = Objects.requireNonNull(engine);
-    RestoredMember.compare(filled, content, directory.toString(), progress);
+    RestoredMember.compare(filled, content, directory().toString(), progress);
     return filled.view();
   }
 
   @Override
   public void close() {
-    try {
+    try (scratch) {
       if (engine != null) {
         engine.close();
       }
-    } finally {
-      remove();
-      var _ = Runtime.getRuntime().removeShutdownHook(cleanup);
-    }
-  }
-
-  private void remove() {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.toList().reversed()) {
-        var _ = Files.deleteIfExists(file);
-      }
-    } catch (IOException | UncheckedIOException e) {
-      log.warn(
-          "cannot remove the temporary copy of the store",
-          field("directory", directory.toString()),
-          field("error", e.toString()));
     }
   }
 }

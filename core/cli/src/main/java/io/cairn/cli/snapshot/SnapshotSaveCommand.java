@@ -2,8 +2,9 @@
 package io.cairn.cli.snapshot;
 
 import io.cairn.cli.command.Command;
+import io.cairn.cli.command.ConsoleLog;
 import io.cairn.cli.command.EtcdctlOptions;
-import io.cairn.cli.command.GlobalOptions;
+import io.cairn.cli.command.ScratchDirectory;
 import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
 import io.cairn.cli.member.StoppedBackup;
@@ -30,17 +31,12 @@ import picocli.CommandLine.ParseResult;
 public record SnapshotSaveCommand(BackendSource backends) implements Command {
 
   public static CommandSpec specification(BackendSource backends) {
-    return EtcdctlOptions.addTo(
-            new SnapshotSaveCommand(backends)
-                .describedAs(
-                    "Saves a backup of a running member of Cairn or etcd, and verifies its"
-                        + " checksum. The file '-' is the standard output."))
-        .addOption(
-            SharedOptions.text(
-                SharedOptions.DATA_DIR,
-                "DIR",
-                "Read a stopped member instead, which may lack acknowledged writes."))
-        .addOption(SharedOptions.pluginsDir())
+    return StoppedBackup.addOptions(
+            EtcdctlOptions.addTo(
+                new SnapshotSaveCommand(backends)
+                    .describedAs(
+                        "Saves a backup of a running member of Cairn or etcd, and verifies its"
+                            + " checksum. The file '-' is the standard output.")))
         .addPositional(NewBackup.argument());
   }
 
@@ -49,22 +45,8 @@ public record SnapshotSaveCommand(BackendSource backends) implements Command {
     String name = arguments.matchedPositionalValue(0, "");
     Optional<Path> dataDir = SharedOptions.path(arguments, SharedOptions.DATA_DIR);
     if (dataDir.isPresent()) {
-      var stopped =
-          new StoppedBackup(
-              dataDir.get(),
-              GlobalOptions.timeout(arguments, terminal),
-              backends,
-              SharedOptions.path(arguments, SharedOptions.PLUGINS_DIR));
-      save(
-          name,
-          terminal,
-          out ->
-              terminal
-                  .err()
-                  .printf(
-                      "The backup ends at revision %d. Other members may have later writes. So may"
-                          + " this member's log, unless it was stopped with SIGTERM.%n",
-                      stopped.writeTo(out)));
+      var stopped = new StoppedBackup(dataDir.get(), arguments, backends, terminal);
+      save(name, terminal, out -> copy(stopped, name, arguments, terminal, out));
       return;
     }
     EtcdctlOptions options = new EtcdctlOptions(arguments);
@@ -73,6 +55,26 @@ public record SnapshotSaveCommand(BackendSource backends) implements Command {
     }
     try (CairnClient client = connect(options)) {
       save(name, terminal, out -> download(client, out));
+    }
+  }
+
+  private static void copy(
+      StoppedBackup stopped,
+      String name,
+      ParseResult arguments,
+      Terminal terminal,
+      OutputStream out)
+      throws IOException, ToolException {
+    Path parent =
+        name.equals("-")
+            ? Path.of(System.getProperty("java.io.tmpdir"))
+            : NewBackup.replacing(Path.of(name)).directory();
+    try (var scratch = new ScratchDirectory(arguments, parent, new ConsoleLog(terminal.err()))) {
+      terminal
+          .err()
+          .printf(
+              "The backup ends at revision %d. Other members may have later writes.%n",
+              stopped.writeTo(out, scratch.path()));
     }
   }
 

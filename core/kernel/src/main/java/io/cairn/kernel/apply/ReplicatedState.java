@@ -10,7 +10,6 @@ import io.cairn.kernel.index.IndexCompaction;
 import io.cairn.kernel.lease.LeaseRegistry;
 import io.cairn.kernel.metrics.ApplyMetrics;
 import io.cairn.kernel.metrics.OperationKind;
-import io.cairn.kernel.peer.ProposalTraces;
 import io.cairn.kernel.records.RecentLog;
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.kernel.request.MemberStatus;
@@ -45,6 +44,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,7 +90,10 @@ public final class ReplicatedState implements StateMachine {
   private final Probe probe;
   private final Snapshots snapshots;
   private final ApplyMetrics metrics;
-  private final ProposalTraces traces;
+
+  /** Takes the request id of each command that another member has proposed. */
+  private final LongConsumer whenApplied;
+
   private final ChangeJournal journal;
 
   // These fields are guarded by this object's lock. The lock is held while a batch is applied and
@@ -128,7 +131,7 @@ public final class ReplicatedState implements StateMachine {
       Probe probe,
       Snapshots snapshots,
       ApplyMetrics metrics,
-      ProposalTraces traces,
+      LongConsumer whenApplied,
       ChangeJournal journal) {
     this.recent = recent;
     this.keys = keys;
@@ -142,7 +145,7 @@ public final class ReplicatedState implements StateMachine {
     this.probe = probe;
     this.snapshots = snapshots;
     this.metrics = metrics;
-    this.traces = traces;
+    this.whenApplied = whenApplied;
     this.journal = journal;
     State recovered = statePublisher.state();
     this.store = recovered.store();
@@ -424,7 +427,7 @@ public final class ReplicatedState implements StateMachine {
       Envelope envelope = decode(entry);
       command = envelope.command();
       identity = envelope.identity();
-      traces.applied(envelope.requestId());
+      whenApplied.accept(envelope.requestId());
       if (pending == null) {
         pending = memberStatus.timedOutWrites().take(envelope.requestId(), entry.payload());
         if (pending != null) {

@@ -268,7 +268,10 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
 
   @Override
   public CompletionStage<Leases> list(Caller caller) {
-    return identify(caller, identity -> StoreFutures.then(barrier.pass(caller), _ -> reads.run(() -> list(caller, identity))));
+    return identify(
+        caller,
+        identity ->
+            StoreFutures.then(barrier.pass(caller), _ -> reads.run(() -> list(caller, identity))));
   }
 
   private CompletableFuture<Leases> list(Caller caller, Identity identity) {

@@ -147,12 +147,16 @@ final class LeaseRenewer {
    */
   void renew(long id, long revision, CompletableFuture<KeptAlive> result, Runnable again) {
     // The lease must not expire while its renewal waits. Extending it is always safe.
-    whenConfirmed(() -> clock.extend(id), result, again, index -> renewAt(index, id, revision, result, again));
+    whenConfirmed(
+        () -> clock.extend(id),
+        result,
+        again,
+        index -> renewAt(index, id, revision, result, again));
   }
 
   /**
-   * Reports the remaining time of a lease, with its keys if requested. This needs a confirmation too:
-   * a deposed leader would report that a newer lease has expired.
+   * Reports the remaining time of a lease, with its keys if requested. This needs a confirmation
+   * too: a deposed leader would report that a newer lease has expired.
    */
   void timeToLive(long id, boolean withKeys, CompletableFuture<TimeToLive> result, Runnable again) {
     Consumer<State> respond =

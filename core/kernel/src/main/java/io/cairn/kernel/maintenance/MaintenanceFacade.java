@@ -282,7 +282,8 @@ public final class MaintenanceFacade implements MaintenanceService {
         ? StoreFutures.refused(refusal)
         : context
             .callers()
-            .administer(caller, _ -> StoreFutures.then(passBarrier(caller), _ -> backup(caller.call())));
+            .administer(
+                caller, _ -> StoreFutures.then(passBarrier(caller), _ -> backup(caller.call())));
   }
 
   /** A member that is cut off would otherwise save an old state, and report success. */
@@ -319,7 +320,8 @@ public final class MaintenanceFacade implements MaintenanceService {
         () ->
             switch (action) {
               case VALIDATE -> validated(caller, version, this::downgraded);
-              case ENABLE -> validated(caller, version, target -> prepare(caller, target.text() + ".0"));
+              case ENABLE ->
+                  validated(caller, version, target -> prepare(caller, target.text() + ".0"));
               case CANCEL -> prepare(caller, "");
               case UNKNOWN -> StoreFutures.refused(new Reason.UnknownAction());
             });
