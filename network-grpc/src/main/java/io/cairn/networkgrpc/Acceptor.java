@@ -64,7 +64,7 @@ final class Acceptor {
                 handshakeValidator.unproven(peer.id()));
           }
         };
-    var _ = peer.keys().inquire().thenRun(() -> environment.loop().execute(resume));
+    var _ = peer.keys().inquireAbout(key).thenRun(() -> environment.loop().execute(resume));
   }
 
   private @Nullable Peer findClaimed(List<HeaderField> headers) {
@@ -187,6 +187,11 @@ final class Acceptor {
   }
 
   private void refuse(Http2Stream stream, String address, String caller, Rejection rejection) {
+    if (rejection.equals(HandshakeValidator.UNDECIDED)) {
+      stream.writeTrailers(
+          GrpcHeaders.trailersOnly(Status.UNAVAILABLE.withDescription(rejection.text())));
+      return;
+    }
     if (!rejection.equals(refused.put(caller, rejection))) {
       environment
           .log()

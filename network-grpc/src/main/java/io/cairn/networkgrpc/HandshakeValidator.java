@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates the remote member's handshake, and decides whether to accept the stream. */
 record HandshakeValidator(PeerIdentity self, PeerTable table, Callbacks callbacks, ClusterKey own) {
+  /** The caller's id has only just been listed, so nothing is known of the process at its URL. */
+  static final Rejection UNDECIDED = new Rejection(Refusal.OTHER_MEMBER, "the member is starting");
 
   /**
    * Returns the reason to reject the sender of {@code handshake}, or null if the sender is
@@ -63,6 +65,9 @@ record HandshakeValidator(PeerIdentity self, PeerTable table, Callbacks callback
   /** Creates the rejection of a caller that has not proven to be {@code member}. */
   Rejection unproven(long member) {
     Peer peer = findListed(member);
+    if (peer != null && !peer.keys().isKnown()) {
+      return UNDECIDED;
+    }
     String cause =
         peer == null
             ? "it is not in this member's list"

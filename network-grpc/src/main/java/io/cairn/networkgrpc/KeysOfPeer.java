@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which {@linkplain ClusterKey keys} the process at a member's peer URL has. That process gets all
@@ -22,6 +23,7 @@ final class KeysOfPeer {
   private List<String> hashes = List.of();
   private CompletableFuture<Void> inquiry = CompletableFuture.allOf();
   private String failure = "";
+  private boolean hasResponded;
 
   KeysOfPeer(PeerEnvironment environment) {
     this.environment = environment;
@@ -40,16 +42,36 @@ final class KeysOfPeer {
     return failure;
   }
 
+  /** Whether an attempt to reach the member's URLs has had a result. */
+  boolean isKnown() {
+    return hasResponded || !failure.isEmpty();
+  }
+
   /** Takes the headers of a response to a call that this member has made. */
   void learn(List<HeaderField> response) {
     String listed = HeaderField.find(response, ClusterKey.HASHES);
     hashes = listed == null ? List.of() : List.of(listed.split(",", -1));
     failure = "";
+    hasResponded = true;
     inquiry.complete(null); // Its own call may hang at an address that the member has left.
   }
 
+  /**
+   * Asks whether the member has {@code key}. A response that lacks it may have been sent before the
+   * member had that key, so the member is then asked once more.
+   */
+  CompletableFuture<Void> inquireAbout(@Nullable String key) {
+    return inquire()
+        .thenComposeAsync(
+            _ ->
+                key == null || contains(key) || !failure.isEmpty()
+                    ? CompletableFuture.allOf()
+                    : inquire(),
+            environment.loop()::execute);
+  }
+
   /** Asks at the member's URLs. Callers share one inquiry, so that strangers cannot cause many. */
-  CompletableFuture<Void> inquire() {
+  private CompletableFuture<Void> inquire() {
     if (inquiry.isDone() && !urls.isEmpty()) {
       CompletableFuture<Void> next = new CompletableFuture<>();
       inquiry = next;

@@ -67,6 +67,22 @@ final class ClusterKeyTest {
   }
 
   @Test
+  void callerWhoseUrlIsNotYetKnownIsNotCalledAStranger() throws Exception {
+    try (TestMember one = member(1, 1, "one").start();
+        TestMember two = member(2, 1, "two").start()) {
+      one.network.reach(2, List.of());
+      two.reach(one);
+      two.send(one, Channel.CONSENSUS, "heartbeat");
+      two.events.awaitPart("the member is starting");
+
+      one.reach(two);
+
+      two.events.awaitPart("peer became active");
+      assertThat(one.events.count("another process")).isZero();
+    }
+  }
+
+  @Test
   void processWithAMembersIdsAndAnOlderKeyIsRefused() throws Exception {
     found();
     String key = Files.readString(directory.resolve("one"));
