@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -54,16 +55,19 @@ public final class EmbeddedServer implements AutoCloseable {
           "--advertise-client-urls=http://127.0.0.1:0",
           "--listen-peer-urls=http://127.0.0.1:0");
 
+  /** The options by which a program tells other processes where to connect. */
+  private static final Pattern NAMES_ADDRESS = Pattern.compile("--?(listen-(?!peer)|config-file)");
+
   private final Server server;
   private final Runnable stop;
-  private final URI clientUrl;
+  private final List<ListenAddress> addresses;
   private final CairnClient client;
   private final List<KeyWatch> watches = new CopyOnWriteArrayList<>();
 
-  private EmbeddedServer(Server server, URI clientUrl, Runnable stop) {
+  private EmbeddedServer(Server server, List<ListenAddress> addresses, Runnable stop) {
     this.stop = stop;
     this.server = server;
-    this.clientUrl = clientUrl;
+    this.addresses = addresses;
     this.client = CairnClient.of(server.store());
   }
 
@@ -71,8 +75,8 @@ public final class EmbeddedServer implements AutoCloseable {
    * Starts the {@linkplain Distribution#installed installed} distribution and returns when it is
    * ready.
    *
-   * @param options the server's command-line options; if they name no addresses, the server listens
-   *     on free ports of 127.0.0.1
+   * @param options the server's command-line options; if they name no addresses for clients, only
+   *     this JVM can use the store until {@link #clientUrl} is called
    * @throws StartException if the server cannot start; nothing is left running then
    * @throws io.cairn.distribution.config.ConfigException if the options are invalid
    */
@@ -131,7 +135,15 @@ public final class EmbeddedServer implements AutoCloseable {
       throw new StartException("cannot open the log: " + FileFailure.describe(e), e);
     }
     ServerCommand.logNotices(config.values(), log);
-    Supplier<Server> servers = () -> Server.of(config, log);
+    boolean isPrivate = options.stream().noneMatch(each -> NAMES_ADDRESS.matcher(each).lookingAt());
+    Supplier<Server> servers =
+        () -> {
+          Server server = Server.of(config, log);
+          if (isPrivate) {
+            server.deferClientUrls();
+          }
+          return server;
+        };
     if (onFailure.isEmpty()) {
       return of(StartedServer.start(servers, new CompletableFuture<>()), config, Server::stop);
     }
@@ -144,13 +156,12 @@ public final class EmbeddedServer implements AutoCloseable {
   private static EmbeddedServer of(
       StartedServer started, ServerConfig config, Consumer<Server> stop) throws StartException {
     Server server = started.server();
-    List<InetSocketAddress> bound = started.addresses();
-    if (bound.isEmpty()) {
+    if (started.addresses().isEmpty()) {
       stop.accept(server);
       throw new StartException("the member has been permanently removed from the cluster", null);
     }
     return new EmbeddedServer(
-        server, clientUrl(config.get(ClientOptions.ADDRESSES), bound), () -> stop.accept(server));
+        server, config.get(ClientOptions.ADDRESSES), () -> stop.accept(server));
   }
 
   /**
@@ -214,9 +225,18 @@ public final class EmbeddedServer implements AutoCloseable {
     return watch;
   }
 
-  /** The URL for etcd clients, such as {@code http://127.0.0.1:37163}. */
+  /**
+   * The URL for etcd clients, such as {@code http://127.0.0.1:37163}. If the options name no address
+   * for clients, the first call opens a free port, which every process of this machine can reach.
+   *
+   * @throws IllegalStateException if no port can be opened
+   */
   public URI clientUrl() {
-    return clientUrl;
+    try {
+      return clientUrl(addresses, server.openClientUrls());
+    } catch (StartFailure e) {
+      throw new IllegalStateException(e.getMessage(), e);
+    }
   }
 
   /** Stops the server, and returns when it has stopped completely. */

@@ -50,6 +50,8 @@ final class ClientService {
    */
   private final List<Listener> listeners = new ArrayList<>();
 
+  private boolean defersClientUrls;
+
   @Inject
   ClientService(
       ServerConfig config,
@@ -117,6 +119,9 @@ final class ClientService {
         Math.max(1, connectionsMax - share * others.size()));
     others.forEach(
         (plugin, addresses) -> add(plugin, "the configuration of " + plugin, addresses, share));
+    if (defersClientUrls) {
+      listeners.getFirst().defer();
+    }
     for (Listener listener : listeners) {
       listener.listen(started);
     }
@@ -151,16 +156,26 @@ final class ClientService {
 
     for (Listener listener : listeners) {
       listener.serve(served);
-      started.addOutward("client connections", listener.transport()::stop);
+      started.addOutward("client connections", listener::stop);
     }
     metrics.publish();
     started.addOutward("metrics", metrics::close);
     int timeoutMillis = config.get(ClusterOptions.REQUEST_TIMEOUT_MILLIS);
     listeners.forEach(
-        each -> started.add("calls in flight", () -> each.transport().drain(timeoutMillis)));
+        each -> started.add("calls in flight", () -> each.drain(timeoutMillis)));
     log.info("ready to serve client requests");
     listeners.forEach(listener -> listener.logAddresses(log));
     return listeners.getFirst().bound();
+  }
+
+  /** Leaves the client URLs closed until {@link #openClientUrls}. Call this before the start. */
+  void deferClientUrls() {
+    defersClientUrls = true;
+  }
+
+  /** Returns the addresses bound for the client URLs. Call {@link #serve} first. */
+  List<InetSocketAddress> openClientUrls() throws StartFailure {
+    return listeners.getFirst().open(log);
   }
 
   /** Wraps the store to record client calls, if an audit log is configured. */

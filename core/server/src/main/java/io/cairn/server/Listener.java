@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** One transport and its addresses. */
 final class Listener {
@@ -23,6 +24,10 @@ final class Listener {
   private final List<ListenAddress> addresses;
   private final TransportOptions options;
   private List<InetSocketAddress> bound = List.of();
+
+  // Guarded by this after the start, because any thread of an embedding program may call open.
+  private boolean isDeferred;
+  private @Nullable StoreService waiting;
 
   /**
    * Creates a listener. {@code origin} names the setting that configures the addresses, for use in
@@ -49,13 +54,43 @@ final class Listener {
     return bound;
   }
 
+  /** Leaves the addresses unbound until {@link #open}. */
+  void defer() {
+    isDeferred = true;
+    bound = addresses.stream().map(ListenAddress::address).toList();
+  }
+
+  /** Starts a deferred transport, unless it has been stopped, and returns the addresses. */
+  synchronized List<InetSocketAddress> open(EventLog log) throws StartFailure {
+    if (waiting != null) {
+      bound = start(waiting);
+      waiting = null;
+      isDeferred = false;
+      logAddresses(log);
+    }
+    return bound;
+  }
+
+  synchronized void drain(long timeoutMillis) {
+    if (!isDeferred) {
+      transport.drain(timeoutMillis);
+    }
+  }
+
+  synchronized void stop() {
+    waiting = null;
+    if (!isDeferred) {
+      transport.stop();
+    }
+  }
+
   /** Binds the addresses, if the transport can listen before the store is open. */
   void listen(StartedParts started) throws StartFailure {
     if (!(transport instanceof SecureTransport)
         && addresses.stream().anyMatch(address -> address.security().offersTls())) {
       throw new StartFailure(origin + ": transport '" + name + "' has no TLS");
     }
-    if (transport instanceof EarlyTransport early) {
+    if (transport instanceof EarlyTransport early && !isDeferred) {
       try {
         bound = early.listen(addresses, options);
       } catch (IOException e) {
@@ -66,21 +101,29 @@ final class Listener {
   }
 
   void serve(StoreService store) throws StartFailure {
+    if (isDeferred) {
+      waiting = store;
+    } else if (transport instanceof EarlyTransport early) {
+      early.serve(store);
+    } else {
+      bound = start(store);
+    }
+  }
+
+  private List<InetSocketAddress> start(StoreService store) throws StartFailure {
     try {
-      switch (transport) {
-        case EarlyTransport early -> early.serve(store);
-        case SecureTransport secure -> bound = secure.startSecured(store, addresses, options);
-        default ->
-            bound =
-                transport.start(
-                    store, addresses.stream().map(ListenAddress::address).toList(), options);
-      }
+      return transport instanceof SecureTransport secure
+          ? secure.startSecured(store, addresses, options)
+          : transport.start(store, addresses.stream().map(ListenAddress::address).toList(), options);
     } catch (IOException e) {
       throw StartFailure.cannotListen(originOf(e), e);
     }
   }
 
   void logAddresses(EventLog log) {
+    if (isDeferred) {
+      return;
+    }
     for (int i = 0; i < Math.min(addresses.size(), bound.size()); i++) {
       ListenAddress wanted = addresses.get(i);
       InetSocketAddress address = bound.get(i);

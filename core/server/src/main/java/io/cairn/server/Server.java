@@ -189,6 +189,16 @@ public final class Server {
     return store;
   }
 
+  /** Leaves the client URLs closed until {@link #openClientUrls}. Call this before the start. */
+  public void deferClientUrls() {
+    clients.deferClientUrls();
+  }
+
+  /** Returns the addresses bound for clients. It binds deferred ones, unless the server has stopped. */
+  public List<InetSocketAddress> openClientUrls() throws StartFailure {
+    return clients.openClientUrls();
+  }
+
   /** The server's metrics, for additional exporters. */
   public ServerMetrics metrics() {
     return metrics;

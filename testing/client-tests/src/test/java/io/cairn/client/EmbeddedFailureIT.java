@@ -67,6 +67,7 @@ final class EmbeddedFailureIT {
     try (EmbeddedServer server = start(sabotage);
         CairnClient other = CairnClient.of(server.store())) {
       Lock lock = server.client().lock("l", Duration.ofHours(1));
+      int port = server.clientUrl().getPort();
 
       trigger.complete(null);
 
@@ -77,7 +78,7 @@ final class EmbeddedFailureIT {
       assertThatThrownBy(() -> other.get("k")).hasMessageContaining("Stopped");
       assertThatThrownBy(() -> other.put("k", "v")).hasMessageContaining("Stopped");
       assertThatThrownBy(() ->
-              new Socket(InetAddress.getLoopbackAddress(), server.clientUrl().getPort()).close())
+              new Socket(InetAddress.getLoopbackAddress(), port).close())
           .isInstanceOf(ConnectException.class);
     }
     assertThatThrownBy(() -> start(_ -> {}))
