@@ -54,7 +54,8 @@ public final class AuthOptions {
         Option.of("oidc-username-prefix", TEXT, "oidc:", "Prefix added to the user's name."),
         Option.text("oidc-roles-claim", "Claim that names the user's roles."),
         Option.text("oidc-roles-prefix", "Prefix added to the name of each role.")
-            .protecting(Protection.STRICT.allowingEmpty()));
+            .protecting(Protection.STRICT.allowingEmpty()),
+        Option.text("oidc-admin-role", "Value of the roles claim that grants the role root."));
   }
 
   /**
@@ -89,6 +90,10 @@ public final class AuthOptions {
       throw new IllegalArgumentException("--oidc-keys names neither a URL nor a readable file");
     }
     String roles = values.text("oidc-roles-claim");
+    if (roles.isEmpty() && !values.text("oidc-admin-role").isEmpty()) {
+      throw new IllegalArgumentException(
+          "--oidc-admin-role has no effect without --oidc-roles-claim");
+    }
     String authorities = values.text("oidc-ca-file");
     try {
       return Optional.of(
@@ -100,7 +105,8 @@ public final class AuthOptions {
               new Claim(values.text("oidc-username-claim"), values.text("oidc-username-prefix")),
               roles.isEmpty()
                   ? Optional.empty()
-                  : Optional.of(new Claim(roles, values.text("oidc-roles-prefix")))));
+                  : Optional.of(new Claim(roles, values.text("oidc-roles-prefix"))),
+              values.text("oidc-admin-role")));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("--" + ISSUER + ": " + e.getMessage());
     }

@@ -18,6 +18,8 @@ record IssuerClaims(JwtClaims claims, IssuerOptions options) {
   /** The allowed clock skew between issuer and member. */
   private static final long SKEW_MILLIS = 30_000;
 
+  private static final String ROOT = "root";
+
   /** Parses the claims of a token. Returns null if the token is not a JSON Web Token. */
   static @Nullable IssuerClaims parse(String token, IssuerOptions options) {
     try {
@@ -87,18 +89,23 @@ record IssuerClaims(JwtClaims claims, IssuerOptions options) {
     return new Identity(user.prefix() + name, users.revision(), roles);
   }
 
-  private static List<String> roles(@Nullable Object value, String prefix, AccessDirectory users) {
+  private List<String> roles(@Nullable Object value, String prefix, AccessDirectory users) {
     List<?> names =
         value instanceof List<?> list ? list : value == null ? List.of() : List.of(value);
     return names.stream()
         .filter(name -> name instanceof String text && !text.isEmpty())
-        .map(name -> prefix + name)
-        .filter(role -> role.equals("root") || users.hasRole(role))
+        // Whoever can name a group or a namespace must not become an administrator by that.
+        .filter(name -> name.equals(options.adminRole()) || isOrdinaryRole(prefix + name, users))
+        .map(name -> name.equals(options.adminRole()) ? ROOT : prefix + name)
         .distinct()
         .sorted()
         // Intern the role names, so that the cache shares these strings with the user records.
         .map(String::intern)
         .toList();
+  }
+
+  private static boolean isOrdinaryRole(String role, AccessDirectory users) {
+    return !role.equals(ROOT) && users.hasRole(role);
   }
 
   /**

@@ -18,6 +18,7 @@ import java.util.Optional;
  *     CAs
  * @param user the claim that names the user
  * @param roles the claim that names roles, if any
+ * @param adminRole the value of that claim that grants the role {@code root}; empty if none does
  */
 public record IssuerOptions(
     String issuer,
@@ -25,7 +26,8 @@ public record IssuerOptions(
     String keys,
     Optional<Path> authorities,
     Claim user,
-    Optional<Claim> roles) {
+    Optional<Claim> roles,
+    String adminRole) {
   /**
    * A claim of a token.
    *

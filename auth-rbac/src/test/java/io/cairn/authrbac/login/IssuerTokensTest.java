@@ -109,7 +109,8 @@ final class IssuerTokensTest {
         place,
         Optional.empty(),
         new Claim("sub", "oidc:"),
-        Optional.of(new Claim("realm_access.roles", "")));
+        Optional.of(new Claim("realm_access.roles", "")),
+        "admins");
   }
 
   private AccessFixture.Pair open(IssuerOptions options) {
@@ -185,6 +186,21 @@ final class IssuerTokensTest {
         .isEqualTo(new Reason.PermissionDenied());
   }
 
+  @Test
+  void onlyTheRoleThatTheOperatorHasNamedAdministers() throws Exception {
+    PublicJsonWebKey key = key("1");
+    publish(key);
+    AccessFixture.Pair pair = open(options(""));
+    var _ = pair.access().apply(100, new AuthRequest.RoleAdd("root"), new ArrayList<>());
+    JwtClaims namesake = claims();
+    namesake.setClaim("realm_access", Map.of("roles", List.of("root", "shop")));
+    JwtClaims named = claims();
+    named.setClaim("realm_access", Map.of("roles", List.of("admins")));
+
+    assertThat(identify(pair, signed(key, namesake)).roles()).containsExactly("shop");
+    assertThat(identify(pair, signed(key, named)).roles()).containsExactly("root");
+  }
+
   private static KeyRange single(String key) {
     return KeyRange.single(Bytes.utf8(key));
   }
@@ -258,7 +274,8 @@ final class IssuerTokensTest {
                 url + "/keys",
                 Optional.empty(),
                 new Claim("email", ""),
-                Optional.empty()));
+                Optional.empty(),
+                ""));
     JwtClaims claims = claims();
     claims.setClaim("email", "ann@example.com");
 
@@ -417,7 +434,8 @@ final class IssuerTokensTest {
                 "",
                 Optional.empty(),
                 new Claim("kubernetes.io.serviceaccount.name", "sa:"),
-                Optional.of(new Claim("kubernetes.io.namespace", ""))));
+                Optional.of(new Claim("kubernetes.io.namespace", "")),
+                ""));
     JwtClaims claims = claims();
     claims.setAudience("https://kubernetes.default.svc", AUDIENCE);
     claims.setSubject("system:serviceaccount:shop:cart");
@@ -506,7 +524,8 @@ final class IssuerTokensTest {
                 "",
                 Optional.empty(),
                 new Claim("sub", ""),
-                Optional.empty()))
+                Optional.empty(),
+                ""))
         .hasMessageContaining("https://")
         .hasMessageNotContaining("issuer.example");
   }

@@ -226,8 +226,9 @@ public final class EmbeddedServer implements AutoCloseable {
   }
 
   /**
-   * The URL for etcd clients, such as {@code http://127.0.0.1:37163}. If the options name no address
-   * for clients, the first call opens a free port, which every process of this machine can reach.
+   * The URL for etcd clients, such as {@code http://127.0.0.1:37163}. If the options name no
+   * address for clients, the first call opens a free port, which every process of this machine can
+   * reach.
    *
    * @throws IllegalStateException if no port can be opened
    */

@@ -161,8 +161,7 @@ final class ClientService {
     metrics.publish();
     started.addOutward("metrics", metrics::close);
     int timeoutMillis = config.get(ClusterOptions.REQUEST_TIMEOUT_MILLIS);
-    listeners.forEach(
-        each -> started.add("calls in flight", () -> each.drain(timeoutMillis)));
+    listeners.forEach(each -> started.add("calls in flight", () -> each.drain(timeoutMillis)));
     log.info("ready to serve client requests");
     listeners.forEach(listener -> listener.logAddresses(log));
     return listeners.getFirst().bound();

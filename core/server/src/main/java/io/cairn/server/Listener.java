@@ -114,7 +114,8 @@ final class Listener {
     try {
       return transport instanceof SecureTransport secure
           ? secure.startSecured(store, addresses, options)
-          : transport.start(store, addresses.stream().map(ListenAddress::address).toList(), options);
+          : transport.start(
+              store, addresses.stream().map(ListenAddress::address).toList(), options);
     } catch (IOException e) {
       throw StartFailure.cannotListen(originOf(e), e);
     }

@@ -194,7 +194,9 @@ public final class Server {
     clients.deferClientUrls();
   }
 
-  /** Returns the addresses bound for clients. It binds deferred ones, unless the server has stopped. */
+  /**
+   * Returns the addresses bound for clients. It binds deferred ones, unless the server has stopped.
+   */
   public List<InetSocketAddress> openClientUrls() throws StartFailure {
     return clients.openClientUrls();
   }

@@ -77,8 +77,7 @@ final class EmbeddedFailureIT {
       assertThat(lock.isHeld()).isFalse();
       assertThatThrownBy(() -> other.get("k")).hasMessageContaining("Stopped");
       assertThatThrownBy(() -> other.put("k", "v")).hasMessageContaining("Stopped");
-      assertThatThrownBy(() ->
-              new Socket(InetAddress.getLoopbackAddress(), port).close())
+      assertThatThrownBy(() -> new Socket(InetAddress.getLoopbackAddress(), port).close())
           .isInstanceOf(ConnectException.class);
     }
     assertThatThrownBy(() -> start(_ -> {}))
