@@ -25,9 +25,7 @@ import io.cairn.spi.archive.ArchivePlugin;
 import io.cairn.spi.archive.ObjectStore;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.AccessPlugin;
-import io.cairn.spi.auth.AccessView;
 import io.cairn.spi.auth.Authenticator;
-import io.cairn.spi.auth.Identity;
 import io.cairn.spi.auth.LoginPlugin;
 import io.cairn.spi.auth.PasswordCheck;
 import io.cairn.spi.consensus.Consensus;
@@ -56,8 +54,6 @@ import io.cairn.spi.route.MountedRoutes;
 import io.cairn.spi.route.RoutePlugin;
 import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageException;
-import io.cairn.spi.store.Caller;
-import io.cairn.spi.store.Refusal;
 import io.cairn.spi.tls.TlsProvider;
 import io.cairn.spi.tracing.RequestTracer;
 import io.cairn.spi.transport.Transport;
@@ -72,8 +68,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -92,6 +86,7 @@ final class MemberParts implements PluginContext {
 
   private final ServerConfig config;
   private final PluginRegistry registry = new PluginRegistry();
+  private final SharedAccess sharedAccess = new SharedAccess();
   private final MetricRegistry metrics;
   private final List<Object> services;
 
@@ -101,8 +96,8 @@ final class MemberParts implements PluginContext {
           Rng.class, () -> List.of(SplitMixRng.unpredictable()), // Each part gets its own.
           TlsProvider.class, this::tlsProviders,
           PasswordCheck.class, () -> parts(Kind.LOGIN, LoginPlugin.class, LoginPlugin::create),
-          AccessControl.class, () -> List.of(access().control()),
-          Authenticator.class, () -> List.<Authenticator>of(this::identify),
+          AccessControl.class, () -> List.of(sharedAccess.readOnly(access().control())),
+          Authenticator.class, () -> List.of(sharedAccess),
           PeerNetwork.class, () -> List.of(network()),
           MountedRoutes.class, () -> requestPlugins().routes(),
           Consensus.class, () -> List.of(consensus()));
@@ -112,9 +107,6 @@ final class MemberParts implements PluginContext {
 
   /** The plugins that are creating their parts. Each waits for the next. */
   private final List<Installed> creating = new ArrayList<>();
-
-  // Written once, before clients are served, and read by the threads of plugins.
-  private volatile @Nullable Authenticator callers;
 
   private @Nullable ConsensusOptions consensusOptions;
   private @Nullable Extensions extensions;
@@ -207,16 +199,8 @@ final class MemberParts implements PluginContext {
         .orElseGet(() -> new AccessPlugin.Parts(AccessControl.open(), Authenticator.ANONYMOUS));
   }
 
-  /** Lets plugins identify callers as the store does, which also refuses outdated tokens. */
-  void identifyWith(Authenticator ofStore) {
-    callers = ofStore;
-  }
-
-  private CompletionStage<Identity> identify(Caller caller, AccessView view) {
-    Authenticator ofStore = callers;
-    return ofStore == null
-        ? CompletableFuture.failedFuture(Refusal.UNAVAILABLE.because("the member is starting"))
-        : ofStore.identify(caller, view);
+  SharedAccess sharedAccess() {
+    return sharedAccess;
   }
 
   /** Describes the ways to log in that are configured besides the store's own users. */

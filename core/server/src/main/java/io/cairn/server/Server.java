@@ -304,7 +304,7 @@ public final class Server {
           "authentication is disabled, so every client would be served in spite of %1$s. For a new store, add --root-password-file or --initial-users-file. For a store in use, start without %1$s, run 'etcdctl user add root' and 'etcdctl auth enable', and then add it again"
               .formatted(String.join(" and ", logins)));
     }
-    parts.identifyWith(kernel.callers().authenticator());
+    parts.sharedAccess().open(kernel.callers().authenticator());
     parts.policies().record();
   }
 

@@ -12,6 +12,7 @@ import io.cairn.distribution.Distribution;
 import io.cairn.distribution.EmbeddedServer;
 import io.cairn.distribution.StartException;
 import io.cairn.networkgrpc.GrpcNetworkPlugin;
+import io.cairn.spi.auth.Access;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.Authenticator;
 import io.cairn.spi.auth.Identity;
@@ -157,6 +158,20 @@ final class GuardedStartTest {
       assertThatThrownBy(after.identify(root)::join).hasMessageContaining("InvalidAuthToken");
       assertThat(after.member().join().get(Authenticator.class))
           .isNotInstanceOf(LoginAuthenticator.class);
+    }
+  }
+
+  @Test
+  void pluginsAdmitNobodyUntilTheMemberServes() throws Exception {
+    Observer observer = new Observer(new CompletableFuture<>());
+    var early = observer.member().thenApply(member -> member.get(AccessControl.class).view());
+    var identity = observer.member().thenCompose(_ -> observer.identify(Caller.LOCAL));
+
+    try (EmbeddedServer _ = start(List.of(RBAC, observer))) {
+      assertThat(early.join().enabled()).isTrue();
+      assertThat(early.join().check(Identity.ANONYMOUS, new Access.Known())).isNotNull();
+      assertThat(identity).isCompletedExceptionally();
+      assertThat(observer.member().join().get(AccessControl.class).view().enabled()).isFalse();
     }
   }
 
