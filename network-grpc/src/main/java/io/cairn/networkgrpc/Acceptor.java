@@ -150,10 +150,20 @@ final class Acceptor {
     Rejection rejection = handshakeValidator.judge(handshake, key);
     if (rejection != null) {
       refuse(stream, address, Long.toHexString(handshake.from()), rejection);
+      if (isUnknownMember(handshake)) {
+        environment.callbacks().unknownCallers.called(handshake.from(), address);
+      }
       return null;
     }
     environment.key().adoptIfOlder(Objects.requireNonNull(key));
     return handshake;
+  }
+
+  private boolean isUnknownMember(Handshake caller) {
+    return caller.clusterId() == environment.self().clusterId()
+        && caller.from() != environment.self().memberId()
+        && handshakeValidator.findListed(caller.from()) == null
+        && !table.isForgotten(caller.from());
   }
 
   /** Whether {@code stream} is open and comes from a member in the member list. */

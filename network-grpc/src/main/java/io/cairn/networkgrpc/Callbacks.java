@@ -9,6 +9,7 @@ import io.cairn.spi.network.PeerNetwork.Receiver;
 import io.cairn.spi.network.PeerNetwork.Refusal;
 import io.cairn.spi.network.PeerNetwork.Responder;
 import io.cairn.spi.network.PeerNetwork.Watcher;
+import io.cairn.spi.network.UnknownCallers;
 import io.cairn.spi.store.Bytes;
 import java.io.IOException;
 import java.util.Map;
@@ -34,6 +35,7 @@ final class Callbacks {
           CompletableFuture.failedStage(
               new IOException("this member does not serve peer requests"));
   volatile Watcher watcher = new Unwatched();
+  volatile UnknownCallers.Listener unknownCallers = (_, _) -> {};
   volatile Gate gate = (_, _, _, _) -> null;
   volatile Supplier<Bytes> evidence = () -> Bytes.EMPTY;
   volatile Supplier<Bytes> description = () -> Bytes.EMPTY;

@@ -14,6 +14,7 @@ import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.network.MemberNetwork;
+import io.cairn.spi.network.UnknownCallers;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.tls.ListenAddress;
 import io.cairn.spi.tls.ListenAddress.Security;
@@ -55,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  */
 @Singleton
 @ThreadSafe
-public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
+public final class GrpcPeerNetwork implements MemberNetwork, UnknownCallers, MetricSource {
   private static final int INQUIRIES_MAX = 64;
   static final String KEY_FILE = "member/PEER-KEY";
 
@@ -335,6 +336,11 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
   @Override
   public void admit(Gate gate) {
     callbacks.gate = gate;
+  }
+
+  @Override
+  public void listen(Listener listener) {
+    callbacks.unknownCallers = listener;
   }
 
   @Override

@@ -324,9 +324,26 @@ final class SnapshotTest {
     ToolRun run = restore(file, "m1", data);
 
     assertThat(run.err())
-        .contains("Error: data-dir \"" + data + "\" not empty or could not be read");
+        .contains("Error: data-dir \"" + data + "\" not empty or could not be read", "'mine'");
     assertThat(data.resolve("mine")).hasContent("content");
     assertThat(data.toFile().list()).hasSize(1);
+  }
+
+  @Test
+  void restoreIgnoresWhatTheServerHasLeft() throws IOException {
+    Path file = new TestBackup().keys(10).write(scratch.resolve("b.db"));
+    Path data = scratch.resolve("data");
+    for (String left : List.of("discovery", "fixtures/peer", "member", "natives", "repairs/1")) {
+      Files.createDirectories(data.resolve(left));
+    }
+    Files.createFile(data.resolve("member/LOCK"));
+    Path kept = Files.writeString(data.resolve("repairs/1/kept"), "content");
+
+    ToolRun run = restore(file, "m1", data);
+
+    assertThat(run.exitCode()).as(run.err()).isZero();
+    assertThat(identity(data).boot()).isOne();
+    assertThat(kept).hasContent("content");
   }
 
   /**

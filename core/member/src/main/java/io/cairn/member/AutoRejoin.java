@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.member;
 
-import io.cairn.kernel.Kernel;
+import dagger.Lazy;
 import io.cairn.kernel.cluster.ClusterDescription;
 import io.cairn.kernel.cluster.Joiner;
 import io.cairn.kernel.directory.Finding;
@@ -9,7 +9,6 @@ import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.directory.Repair;
 import io.cairn.kernel.directory.Repairs;
 import io.cairn.spi.consensus.StoppedMember.LogOwner;
-import io.cairn.spi.environment.Rng;
 import io.cairn.spi.network.MemberNetwork;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -27,11 +26,9 @@ import java.util.concurrent.TimeUnit;
 @Singleton
 final class AutoRejoin {
   private final MemberSettings settings;
-  private final Kernel.Environment environment;
+  private final Lazy<Joiner.Environment> environment;
   private final MemberNetwork network;
   private final Founders founders;
-  private final Naming naming;
-  private final Rng rng;
   private final Repairs repairs;
 
   /** Whether this start has recorded the repair. Owned by the join lane while a join runs. */
@@ -40,18 +37,14 @@ final class AutoRejoin {
   @Inject
   AutoRejoin(
       MemberSettings settings,
-      Kernel.Environment environment,
+      Lazy<Joiner.Environment> environment,
       MemberNetwork network,
       Founders founders,
-      Naming naming,
-      Rng rng,
       Repairs repairs) {
     this.settings = settings;
     this.environment = environment;
     this.network = network;
     this.founders = founders;
-    this.naming = naming;
-    this.rng = rng;
     this.repairs = repairs;
   }
 
@@ -68,7 +61,40 @@ final class AutoRejoin {
       network.describeUntilStart(ClusterDescription.UNFOUNDED.encode());
     }
     return new Joiner(
-        candidate, joinEnvironment(), old -> record(old.id(), "the data directory is empty"));
+        candidate, environment.get(), old -> record(old.id(), "the data directory is empty"));
+  }
+
+  /**
+   * Returns the ids of a founder once all other founders have responded, and none has seen it run.
+   * This method works even without {@code --auto-rejoin}.
+   */
+  CompletableFuture<Joiner.Ids> joinFounders(Joiner.Ids ids) throws IOException {
+    var refusal =
+        new StartRefusal(
+            "the cluster lists this member as a founder, as after a restore, but not all other"
+                + " founders have confirmed that it has never run. Start all of them within a"
+                + " minute, or restore it from the same file as the others");
+    List<String> others =
+        ids.members().stream()
+            .filter(member -> member.id() != ids.memberId())
+            .flatMap(member -> member.peerUrls().stream())
+            .toList();
+    var candidate =
+        new Joiner.Candidate(
+            founders.known().peerUrls(), others, 0, ids.memberId(), Optional.of(ids), false, false);
+    network.describeUntilStart(ClusterDescription.UNFOUNDED.encode());
+    Joiner.Environment join = environment.get();
+    CompletableFuture<Joiner.Ids> joined =
+        new Joiner(
+                candidate,
+                join,
+                _ -> {
+                  throw refusal;
+                })
+            .start();
+    long nanos = TimeUnit.MINUTES.toNanos(1);
+    var _ = join.scheduler().after(nanos, join.lane(), () -> joined.completeExceptionally(refusal));
+    return joined;
   }
 
   /**
@@ -98,7 +124,7 @@ final class AutoRejoin {
     // Do not record the repair until the first join request is made. A restarted member uses the
     // record to tell why its ID was removed. If the record exists, the member itself asked to be
     // replaced. If not, an operator removed the member.
-    Joiner joiner = new Joiner(candidate, joinEnvironment(), _ -> record(formerId, why.finding()));
+    Joiner joiner = new Joiner(candidate, environment.get(), _ -> record(formerId, why.finding()));
     steps.after(
         steps.untilEnd(joiner.start()),
         ids -> {
@@ -115,19 +141,8 @@ final class AutoRejoin {
   CompletableFuture<Void> watchRemoval(MemberIdentity self) throws IOException {
     CompletableFuture<Void> removed = new CompletableFuture<>();
     Joiner.watchRemoval(
-        joinEnvironment(), founders.known().contacts(), self.clusterId(), self.memberId(), removed);
+        environment.get(), founders.known().contacts(), self.clusterId(), self.memberId(), removed);
     return removed;
-  }
-
-  Joiner.Environment joinEnvironment() {
-    return new Joiner.Environment(
-        network,
-        environment.scheduler(),
-        environment.scheduler().lane("join"),
-        environment.time(),
-        () -> naming.newId(rng),
-        environment.log(),
-        settings.log().electionMillis());
   }
 
   /**

@@ -5,11 +5,12 @@ import io.cairn.kernel.cluster.ClusterDescription;
 import io.cairn.kernel.cluster.Joiner;
 import io.cairn.kernel.cluster.MemberChange;
 import io.cairn.kernel.cluster.MemberIds;
+import io.cairn.kernel.cluster.Survey;
 import io.cairn.kernel.command.FeatureLevel;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.spi.consensus.ConfigurationChange;
+import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.store.ApiVersion;
-import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Member;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -20,9 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -34,27 +32,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Error messages use etcd's wording where etcd has an equivalent.
  */
 public final class Bootstrap {
-  private static final long GUARD_SECONDS = 1;
-  private static final long JOIN_SECONDS = 10;
-  private static final List<String> ADVERTISED_BY_DEFAULT = List.of("http://localhost:2380");
-
-  /** Asks the member at a peer URL about its cluster. */
-  @FunctionalInterface
-  interface Inquiry {
-    /** Sends the request. The stage fails if no response arrives in time. */
-    CompletionStage<Bytes> ask(String url, long timeoutNanos);
-  }
-
   private final String name;
   private final InitialCluster origin;
-  private final Inquiry inquiry;
   private final Naming naming;
   private final PeerUrlMatch match;
 
-  Bootstrap(InitialCluster origin, Inquiry inquiry, Naming naming) {
+  Bootstrap(InitialCluster origin, Naming naming) {
     this.name = origin.self();
     this.origin = origin;
-    this.inquiry = inquiry;
     this.naming = naming;
     this.match = new PeerUrlMatch(naming);
   }
@@ -65,9 +50,7 @@ public final class Bootstrap {
    * @throws StartRefusal if the configuration contradicts itself
    */
   public static long founderId(InitialCluster origin, Naming naming) {
-    return new Bootstrap(origin, (_, _) -> new CompletableFuture<>(), naming)
-        .founderIds()
-        .memberId();
+    return new Bootstrap(origin, naming).founderIds().memberId();
   }
 
   /**
@@ -90,9 +73,8 @@ public final class Bootstrap {
         .toList();
   }
 
-  /** The peer URLs of this member, as the cluster would list them. */
   List<String> peerUrls() {
-    return origin.initial().getOrDefault(name, origin.advertisedPeerUrls());
+    return origin.peerUrls();
   }
 
   /** Whether this member's name sorts first among the initial members. */
@@ -100,9 +82,8 @@ public final class Bootstrap {
     return origin.initial().keySet().stream().allMatch(other -> name.compareTo(other) <= 0);
   }
 
-  /** The configured peer URLs of the other members. */
   List<String> contacts() {
-    return without(origin.initial().values().stream().flatMap(List::stream).toList(), peerUrls());
+    return origin.contacts();
   }
 
   /**
@@ -197,87 +178,103 @@ public final class Bootstrap {
     return urls.stream().filter(url -> !others.contains(url)).toList();
   }
 
+  /** Asks the other initial members. One that lists this member as added is enough for a join. */
+  CompletableFuture<Survey> survey(PeerNetwork network, long timeoutNanos) {
+    CompletableFuture<Survey> result = new CompletableFuture<>();
+    var _ =
+        Survey.of(
+                network,
+                contacts(),
+                timeoutNanos,
+                peer -> {
+                  List<Member> members = peer.membership().members();
+                  if (origin.joins()
+                      && members.size() == origin.initial().size()
+                      && members.stream()
+                          .anyMatch(each ->
+                              each.name().isEmpty() && each.peerUrls().equals(peerUrls()))) {
+                    result.complete(new Survey(Map.of("", peer), Map.of()));
+                  }
+                })
+            .thenAccept(result::complete);
+    return result;
+  }
+
   /**
-   * Returns the ids of a founder. The future fails if a running member reports that this member has
-   * been started before. This check keeps a member from voting twice after losing its directory.
-   * The check passes if no member responds, because the whole cluster may be starting for the first
-   * time.
+   * Returns the ids under which a cluster lists this member as a founder that has never started,
+   * unless the options found that cluster. A restore creates such a cluster.
    */
-  CompletableFuture<Founder> found() {
+  Optional<Joiner.Ids> findAwaited(Survey survey) {
+    Optional<Joiner.Ids> awaited = Optional.empty();
+    for (ClusterDescription cluster : survey.running().values()) {
+      List<Member> members = cluster.membership().members();
+      Member self = matching(peerUrls(), members);
+      if (self != null && !self.clientUrls().isEmpty()) {
+        return Optional.empty();
+      }
+      if (self != null
+          && !self.name().isEmpty()
+          && (origin.joins()
+              || (cluster.clusterId() != clusterId()
+                  && naming.clusterId(members.stream().map(Member::id).toList()) == clusterId()))) {
+        awaited = Optional.of(new Joiner.Ids(cluster.clusterId(), self.id(), members));
+      }
+    }
+    return awaited;
+  }
+
+  /**
+   * Returns the ids of a founder, unless a running member reports that it has been started before.
+   * That keeps a member from voting twice after losing its directory. Silent members do not count,
+   * because the whole cluster may be starting for the first time.
+   */
+  Joiner.Ids found(Survey survey) {
     Joiner.Ids ids = founderIds();
-    List<CompletableFuture<Response>> asked = askOthers(GUARD_SECONDS);
-    return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
-        .thenApply(_ -> {
-          boolean isFirst = true;
-          for (CompletableFuture<Response> response : asked) {
-            ClusterDescription cluster = response.join().description();
-            if (cluster != null && cluster.clusterId() == ids.clusterId()) {
-              refuseIfBootstrapped(ids, cluster);
-              isFirst = false;
-            }
-          }
-          return new Founder(ids, isFirst);
-        });
-  }
-
-  /** A founder's ids, and whether none of its peers runs the cluster yet. */
-  record Founder(Joiner.Ids ids, boolean isFirst) {}
-
-  private static void refuseIfBootstrapped(Joiner.Ids ids, ClusterDescription description) {
     long self = ids.memberId();
-    Member known = description.membership().findMember(self).orElse(null);
-    if (known != null && !known.clientUrls().isEmpty()) {
-      throw new StartRefusal(
-          "member " + MemberIds.text(self) + " has already been bootstrapped",
-          List.of(
-              "if its data directory is lost, remove the member and add it again, or use"
-                  + " --auto-rejoin"));
+    for (ClusterDescription cluster : survey.running().values()) {
+      // A restore changes the id of the cluster, but not those of its members.
+      Member known = cluster.membership().findMember(self).orElse(null);
+      if (known != null && !known.clientUrls().isEmpty()) {
+        throw new StartRefusal(
+            "member " + MemberIds.text(self) + " has already been bootstrapped",
+            "if its data directory is lost, remove the member and add it again, or use"
+                + " --auto-rejoin");
+      }
+      if (cluster.clusterId() == ids.clusterId() && cluster.membership().isRemoved(self)) {
+        throw new StartRefusal(
+            "member " + MemberIds.text(self) + " has been permanently removed from the cluster");
+      }
     }
-    if (description.membership().isRemoved(self)) {
-      throw new StartRefusal(
-          "member " + MemberIds.text(self) + " has been permanently removed from the cluster");
-    }
+    return ids;
   }
 
   /**
-   * Joins a running cluster. Some members may not have learned of the new member yet, so their
-   * description of the cluster may be outdated. The descriptions are tried in turn until the join
-   * succeeds.
-   *
-   * @param executor resolves host names, which may block
+   * Returns the ids of a member that an operator has added. Some members may not have learned of it
+   * yet, so their descriptions are tried in turn. Resolving host names may block.
    */
-  CompletableFuture<Joiner.Ids> join(Executor executor) {
+  Joiner.Ids join(Survey survey) {
     var _ = checkInitialCluster();
-    return joinThrough(askOthers(JOIN_SECONDS), 0, null, executor);
-  }
-
-  private CompletableFuture<Joiner.Ids> joinThrough(
-      List<CompletableFuture<Response>> asked,
-      int next,
-      @Nullable StartRefusal refusal,
-      Executor executor) {
-    if (next == asked.size()) {
-      throw refusal != null
-          ? refusal
-          : new StartRefusal(
-              "cannot fetch cluster info from peer urls: could not retrieve cluster information"
-                  + " from the given URLs",
-              asked.stream().map(each -> each.join().why()).toList());
+    StartRefusal refusal =
+        new StartRefusal(
+            "cannot fetch cluster info from peer urls: could not retrieve cluster information from"
+                + " the given URLs",
+            contacts().stream()
+                .map(url ->
+                    "could not get cluster response from %s: %s"
+                        .formatted(
+                            url,
+                            survey
+                                .failures()
+                                .getOrDefault(url, "it does not know its cluster yet")))
+                .toList());
+    for (ClusterDescription cluster : survey.running().values()) {
+      try {
+        return idsIn(cluster);
+      } catch (StartRefusal e) {
+        refusal = e;
+      }
     }
-    return asked
-        .get(next)
-        .thenComposeAsync(
-            response -> {
-              if (response.description() == null) {
-                return joinThrough(asked, next + 1, refusal, executor);
-              }
-              try {
-                return CompletableFuture.completedFuture(idsIn(response.description()));
-              } catch (StartRefusal e) {
-                return joinThrough(asked, next + 1, e, executor);
-              }
-            },
-            executor);
+    throw refusal;
   }
 
   private Joiner.Ids idsIn(ClusterDescription cluster) {
@@ -323,34 +320,6 @@ public final class Bootstrap {
     return parts.length < 2 ? 0 : 1000 * Integer.parseInt(parts[0]) + Integer.parseInt(parts[1]);
   }
 
-  /** Requests a description of the cluster from each of the other members. */
-  private List<CompletableFuture<Response>> askOthers(long seconds) {
-    return contacts().stream().map(url -> ask(url, TimeUnit.SECONDS.toNanos(seconds))).toList();
-  }
-
-  /** A member's description of its cluster, or else the reason why there is none. */
-  private record Response(@Nullable ClusterDescription description, String why) {
-    static Response none(String url, @Nullable String why) {
-      return new Response(null, "could not get cluster response from " + url + ": " + why);
-    }
-  }
-
-  private CompletableFuture<Response> ask(String url, long nanos) {
-    return inquiry
-        .ask(url, nanos)
-        .thenApply(ClusterDescription::decode)
-        .thenApply(cluster ->
-            cluster.membership().members().isEmpty()
-                ? Response.none(url, "the member does not know its cluster yet")
-                : new Response(cluster, ""))
-        .exceptionally(failure -> Response.none(url, rootCause(failure).getMessage()))
-        .toCompletableFuture();
-  }
-
-  private static Throwable rootCause(Throwable failure) {
-    return failure.getCause() == null ? failure : rootCause(failure.getCause());
-  }
-
   private StartRefusal unmatched(String why) {
     return startError(
         ("error validating peerURLs %s: %s; set --initial-cluster to the members that 'etcdctl"
@@ -375,7 +344,7 @@ public final class Bootstrap {
     } else if (!initial.containsKey(name)) {
       hints.add("--name must be one of the names in --initial-cluster: " + initial.keySet());
     }
-    if (advertised.equals(ADVERTISED_BY_DEFAULT)) {
+    if (origin.advertisesDefault()) {
       hints.add("forgot to set --initial-advertise-peer-urls?");
     }
     return hints;

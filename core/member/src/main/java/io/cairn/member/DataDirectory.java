@@ -4,25 +4,33 @@ package io.cairn.member;
 import static io.cairn.spi.environment.EventLog.field;
 
 import dagger.Lazy;
+import io.cairn.kernel.cluster.Departure;
 import io.cairn.kernel.cluster.Joiner;
 import io.cairn.kernel.cluster.MemberIds;
+import io.cairn.kernel.cluster.Survey;
 import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.directory.Repairs;
+import io.cairn.member.Marks.Mark;
+import io.cairn.member.StartAction.Fact;
 import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.StoppedMember;
 import io.cairn.spi.consensus.StoppedMember.LogOwner;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Rng;
+import io.cairn.spi.network.MemberNetwork;
 import io.cairn.spi.store.ApiVersion;
 import io.cairn.spi.store.Member;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.io.IOException;
+import java.util.EnumSet;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Locks the data directory, finds the facts for {@link StartAction#decide}, and carries out the
@@ -44,12 +52,17 @@ final class DataDirectory {
   private final Rng rng;
   private final EventLog log;
   private final MemberDirectory directory;
-  private final SharedLogMarks marks;
+  private final MemberNetwork network;
+  private final Marks marks;
+  private final SharedLogMarks sharedMarks;
   private final StoppedMember stopped;
 
+  private final CompletableFuture<MemberIdentity> opened = new CompletableFuture<>();
+  private final Set<Fact> learned = EnumSet.noneOf(Fact.class);
+  private Survey survey = new Survey(Map.of(), Map.of());
+  private List<String> foundersElsewhere = List.of();
   private Optional<StartResult.Restart> loss = Optional.empty();
   private Optional<MemberIdentity> found = Optional.empty();
-  private @Nullable MemberIdentity identity;
   private boolean isNew;
   private List<Member> joinedMembers = List.of();
   private List<ConfigurationChange> firstEntries = List.of();
@@ -67,6 +80,7 @@ final class DataDirectory {
       AutoRejoin rejoin,
       ForceOption force,
       ArchiveGuard archiveGuard,
+      MemberNetwork network,
       Repairs repairs,
       Rng rng,
       EventLog log) {
@@ -84,12 +98,14 @@ final class DataDirectory {
     this.rng = rng;
     this.log = log;
     this.directory = DirectoryModule.directory(volume);
+    this.network = network;
     this.marks = DirectoryModule.marks(volume);
+    this.sharedMarks = DirectoryModule.sharedLogMarks(volume);
     this.stopped = consensus.stopped();
   }
 
-  /** Opens or creates the directory, and passes the member's identity to {@code next}. */
-  void open(Optional<StartResult.Restart> previous, Steps steps, Steps.Step<MemberIdentity> next)
+  /** Opens or creates the directory. */
+  CompletableFuture<?> open(Optional<StartResult.Restart> previous, Steps steps)
       throws IOException {
     loss = previous.filter(StartResult.Restart::rejoins);
     volume.disk().createDirectories("");
@@ -100,22 +116,28 @@ final class DataDirectory {
     repairs.load();
     force.load();
     found = read();
-    act(
-        steps,
-        self -> {
-          firstEntries = replication.prepareLog(self);
-          identity = self;
-          log.info(
-              "starting etcd server",
-              field("local-member-id", MemberIds.text(self.memberId())),
-              field("cluster-id", MemberIds.text(self.clusterId())),
-              field("local-server-version", ApiVersion.SERVER),
-              field("name", settings.cluster().self()),
-              field("data-dir", volume.path()),
-              field("backend", self.backend()),
-              field("boot", self.boot()));
-          next.run(self);
-        });
+    log.info(
+        found.isPresent()
+            ? "server has already been initialized"
+            : "initializing a new data directory",
+        field("data-dir", volume.path()));
+    act(StartAction.decide(this::holds), steps);
+    return opened;
+  }
+
+  /** Decides again about the open directory, with further facts. Only a refusal can result. */
+  void learn(Steps steps, Fact... facts) throws IOException {
+    learned.addAll(List.of(facts));
+    StartAction action = StartAction.whenOpen(this::holds);
+    if (action != StartAction.OPEN) {
+      act(action, steps);
+    }
+  }
+
+  /** Decides again about a sole member, whose founders at {@code urls} have another cluster. */
+  void learnAlone(List<String> urls, Steps steps) throws IOException {
+    foundersElsewhere = urls;
+    learn(steps, Fact.ALONE);
   }
 
   /** Reads the identity. A member that is being replaced may have lost it. */
@@ -130,9 +152,13 @@ final class DataDirectory {
     }
   }
 
-  private boolean holds(StartAction.Fact fact) throws IOException {
+  private boolean holds(Fact fact) throws IOException {
     return switch (fact) {
       case FORCED -> force.isPending();
+      case FORCE_WAS_REFUSED -> force.findRefusal().isPresent();
+      case FORCE_USED_ELSEWHERE -> force.wasUsedElsewhere();
+      case ACCEPTS_LOSS -> settings.start().acceptsDataLoss();
+      case OTHER_DIRECTORY -> findOtherDirectory().isPresent();
       case JOINS -> settings.cluster().joins();
       case MAY_ASK_PEERS -> replication.rejoins() && !founders.discover().contacts().isEmpty();
       case SOLE_FOUNDER -> !settings.cluster().joins() && settings.cluster().initial().size() == 1;
@@ -145,43 +171,74 @@ final class DataDirectory {
       case HAS_LOG -> stopped.hasLog(volume.disk());
       case HAS_MET_OTHERS -> stopped.hasMetOthers(volume.disk());
       case OTHER_BACKEND -> !found.orElseThrow().backend().equals(storage.backend());
-      case OTHER_CONSENSUS -> !marks.findEngine().equals(replication.sharedLogName());
-      case REMOVED -> marks.isRemoved();
+      case OTHER_CONSENSUS -> !sharedMarks.findEngine().equals(replication.sharedLogName());
+      case REMOVED -> sharedMarks.isRemoved();
       case STORE_EXISTS -> shared.get().findStore().isPresent();
       case STORE_IS_OWN -> shared.get().hasFollowedStore(found.orElseThrow());
+      case SUPERSEDED -> isOusted(Departure.SUPERSEDED);
+      case FORKED -> isOusted(Departure.FORKED);
+      case CALLED -> marks.has(Mark.CALLED);
+      case KEPT_DATA -> repairs.findKeptMember().isPresent();
+      case AWAITED -> founders.discover().findAwaited(survey).isPresent();
+      case FOUNDER_ELSEWHERE -> !foundersElsewhere.isEmpty();
+      case SURVEYED, UNLISTED, ALONE -> learned.contains(fact);
     };
   }
 
-  private void act(Steps steps, Steps.Step<MemberIdentity> next) throws IOException {
+  private Optional<MemberSettings.OtherDirectory> findOtherDirectory() {
+    return settings.others().stream().filter(other -> volume.holdsStore(other.path())).findFirst();
+  }
+
+  private boolean isOusted(Departure how) throws IOException {
+    return found.isPresent()
+        && marks.find(Mark.OUSTED).equals(Optional.of(ousting(found.get(), how)));
+  }
+
+  private static String ousting(MemberIdentity member, Departure how) {
+    return MemberIds.text(member.memberId()) + " " + how + "\n";
+  }
+
+  private void act(StartAction action, Steps steps) throws IOException {
     EventLog.Field where = field("data-dir", volume.path());
-    log.info(
-        found.isPresent()
-            ? "server has already been initialized"
-            : "initializing a new data directory",
-        where);
-    Steps.Step<MemberIdentity> boot = self -> next.run(directory.boot(self, storage.backend()));
-    Steps.Step<Joiner.Ids> create = ids -> next.run(create(ids));
-    Steps.Step<Joiner.Ids> begin = ids -> beginCluster(ids, steps, create);
-    switch (StartAction.decide(this::holds)) {
-      case OPEN -> boot.run(found.orElseThrow());
-      case FOUND ->
+    switch (action) {
+      case OPEN -> boot(found.orElseThrow());
+      case SURVEY -> {
+        // Founders start in any order, but only its peers can tell an added member its id.
+        long seconds = holds(Fact.JOINS) && !replication.rejoins() ? 10 : 1;
+        steps.after(
+            founders.discover().survey(network, TimeUnit.SECONDS.toNanos(seconds)),
+            responses -> {
+              survey = responses;
+              learned.add(Fact.SURVEYED);
+              act(StartAction.decide(this::holds), steps);
+            });
+      }
+      case FOUND -> {
+        Joiner.Ids ids = founders.discover().found(survey);
+        begin(
+            ids,
+            survey.running().values().stream()
+                .noneMatch(peer -> peer.clusterId() == ids.clusterId()),
+            steps);
+      }
+      case JOIN -> create(founders.discover().join(survey));
+      case JOIN_FOUNDERS ->
           steps.after(
-              founders.discover().found(),
-              self -> (self.isFirst() ? begin : create).run(self.ids()));
-      case JOIN -> steps.after(founders.discover().join(steps.executor()), create);
+              steps.untilEnd(
+                  rejoin.joinFounders(founders.discover().findAwaited(survey).orElseThrow())),
+              this::create);
       case ASK_PEERS -> {
         volume.requireUnusedLog(stopped);
         Joiner joiner =
             rejoin.joiner(
                 host.firstState().isPresent()
                     || (archiveGuard.isOn() && founders.discover().goesFirst()));
-        steps.after(
-            steps.untilEnd(joiner.start()), ids -> (joiner.isFirst() ? begin : create).run(ids));
+        steps.after(steps.untilEnd(joiner.start()), ids -> begin(ids, joiner.isFirst(), steps));
       }
-      case REJOIN -> replace(steps, create);
+      case REJOIN -> replace(steps);
       case RETRY_FIRST_START -> {
         log.warn("the first start of this member failed; retrying with the current options", where);
-        beginAnew(steps, next);
+        beginAnew(steps);
       }
       case FORGET -> {
         log.warn(
@@ -189,7 +246,7 @@ final class DataDirectory {
             field("backend", storage.backend()),
             where);
         directory.markUnstarted(found.orElseThrow());
-        beginAnew(steps, next);
+        beginAnew(steps);
       }
       case OPEN_STORE, JOIN_STORE -> {
         if (archiveGuard.isOn()
@@ -197,13 +254,13 @@ final class DataDirectory {
             && shared.get().findStore().isEmpty()) {
           archiveGuard.check();
         }
-        create.run(shared.get().join());
+        create(shared.get().join());
       }
-      case RENEW_ID -> boot.run(shared.get().renew(found.orElseThrow()));
-      case SEED -> boot.run(shared.get().seed(found.orElseThrow(), storage));
+      case RENEW_ID -> boot(shared.get().renew(found.orElseThrow()));
+      case SEED -> boot(shared.get().seed(found.orElseThrow(), storage));
       case REFUSE_OTHER_BACKEND ->
           throw directory.otherBackend(found.orElseThrow(), storage.backend());
-      case REFUSE_OTHER_CONSENSUS -> throw marks.otherEngine(replication.sharedLogName());
+      case REFUSE_OTHER_CONSENSUS -> throw sharedMarks.otherEngine(replication.sharedLogName());
       case REFUSE_MISSING_LOG -> throw volume.missingLog();
       case REFUSE_MISSING_STORE ->
           throw new StartRefusal(
@@ -218,32 +275,68 @@ final class DataDirectory {
           throw new StartRefusal(
               "--force-new-cluster never overwrites a store, and the schema holds that of cluster %x; name a new schema"
                   .formatted(shared.get().findStore().orElseThrow()));
+      case REFUSE_OTHER_DIRECTORY -> {
+        MemberSettings.OtherDirectory other = findOtherDirectory().orElseThrow();
+        throw new StartRefusal(
+            "the data directory '%s' is empty, but %s names the directory '%s', which holds a store. To use that store, set data-dir to that path where the other options are set. To begin an empty store, remove that setting"
+                .formatted(volume.path(), other.setting(), other.path()));
+      }
+      case REFUSE_SECOND_STORE ->
+          throw StartRefusal.secondStore(marks.find(Mark.CALLED).orElseThrow());
+      case REFUSE_SEPARATE_STORE ->
+          throw new StartRefusal(
+              "'%s' holds a cluster of this member alone, but the members at %s, which --initial-cluster names, serve another cluster. If they are to be replaced, stop them. To join them, add this member with 'etcdctl member add', and start it with an empty data directory; or restore all members from the same file, with the whole --initial-cluster. For a separate store, name only this member in that option"
+                  .formatted(volume.path(), foundersElsewhere));
+      case REFUSE_SUPERSEDED -> throw StartRefusal.superseded();
+      case REFUSE_FORKED -> throw StartRefusal.forked();
+      case REFUSE_FORCE_AGAIN ->
+          throw ForceOption.refusal(
+              "was refused at an earlier start: " + force.findRefusal().orElseThrow());
+      case REFUSE_FORCE_ELSEWHERE ->
+          throw ForceOption.refusal(
+              "was used up at another address or path. If this directory is a copy that is to"
+                  + " become a separate cluster, delete its file member/FORCED. Otherwise it has"
+                  + " only been moved");
+      case REFUSE_OUSTED_SURVIVOR ->
+          throw ForceOption.unacceptedLoss(
+              "another member has taken over, and this one lacks all writes since then");
+      case REFUSE_UNLISTED_SURVIVOR ->
+          throw new StartRefusal(
+              "--force-new-cluster needs a member of the cluster, but this one's log does not list"
+                  + " it; use the option on another member, or restore a backup");
+      case REFUSE_UNFINISHED_REJOIN ->
+          throw new StartRefusal(
+              "--force-new-cluster finds no data, because this member has not finished a rejoin. Use another member if one is left. To continue with its former data, move '%1$s/member' away, and put '%1$s/%2$s' in its place"
+                  .formatted(volume.path(), repairs.findKeptMember().orElseThrow()));
     }
   }
 
-  private void beginCluster(Joiner.Ids ids, Steps steps, Steps.Step<Joiner.Ids> create)
-      throws IOException {
-    Optional<FirstState> first = host.firstState();
-    if (first.isPresent()) {
-      first.get().restore();
+  private void begin(Joiner.Ids ids, boolean isFirst, Steps steps) throws IOException {
+    if (isFirst && host.firstState().isPresent()) {
+      host.firstState().orElseThrow().restore();
       steps.end(
           new StartResult.Restart(
               "the data directory has been restored; start the member again", false));
-    } else {
+      return;
+    }
+    if (isFirst) {
       archiveGuard.check();
-      create.run(ids);
+    }
+    create(ids);
+    if (founders.known().contacts().isEmpty()) {
+      marks.write(Mark.FOUNDED, "");
     }
   }
 
-  private void beginAnew(Steps steps, Steps.Step<MemberIdentity> next) throws IOException {
+  private void beginAnew(Steps steps) throws IOException {
     volume.removeLog(stopped::ownsLogFile);
     directory.forget();
     found = Optional.empty();
-    act(steps, next);
+    act(StartAction.decide(this::holds), steps);
   }
 
   /** The old files stay in place until the cluster has admitted the new id. */
-  private void replace(Steps steps, Steps.Step<Joiner.Ids> create) throws IOException {
+  private void replace(Steps steps) throws IOException {
     Optional<LogOwner> orphan = found.isEmpty() ? volume.findOrphanLog(stopped) : Optional.empty();
     Optional<LogOwner> former =
         found.map(id -> new LogOwner(id.clusterId(), id.memberId())).or(() -> orphan);
@@ -257,17 +350,35 @@ final class DataDirectory {
           }
           directory.setAside(
               repairs, volume.isLogLinked() ? Optional.of(stopped::ownsLogFile) : Optional.empty());
-          create.run(ids);
+          create(ids);
         });
   }
 
-  private MemberIdentity create(Joiner.Ids ids) throws IOException {
+  private void create(Joiner.Ids ids) throws IOException {
     isNew = true;
     joinedMembers = ids.members();
     MemberIdentity created =
         directory.createUnstarted(storage.backend(), ids.clusterId(), ids.memberId(), rng.next());
     force.useUp(); // A new directory is no survivor.
-    return created.nextBoot();
+    finishOpening(created.nextBoot());
+  }
+
+  private void boot(MemberIdentity stored) throws IOException {
+    finishOpening(directory.boot(stored, storage.backend()));
+  }
+
+  private void finishOpening(MemberIdentity self) throws IOException {
+    firstEntries = replication.prepareLog(self);
+    log.info(
+        "starting etcd server",
+        field("local-member-id", MemberIds.text(self.memberId())),
+        field("cluster-id", MemberIds.text(self.clusterId())),
+        field("local-server-version", ApiVersion.SERVER),
+        field("name", settings.cluster().self()),
+        field("data-dir", volume.path()),
+        field("backend", self.backend()),
+        field("boot", self.boot()));
+    opened.complete(self);
   }
 
   /**
@@ -281,6 +392,24 @@ final class DataDirectory {
     }
   }
 
+  /** Records a takeover by this member, which overrules the signs of other stores. */
+  void recordTakeover() throws IOException {
+    marks.clear(Mark.OUSTED, Mark.CALLED, Mark.FOUNDED);
+    force.useUp();
+  }
+
+  /** Otherwise the member would serve again whenever the one that has taken over is down. */
+  void recordDeparture(Departure how) throws IOException {
+    replication.departed();
+    if (how != Departure.REMOVED) {
+      marks.write(Mark.OUSTED, ousting(identity(), how));
+    }
+  }
+
+  void recordCaller(String caller) throws IOException {
+    marks.write(Mark.CALLED, caller);
+  }
+
   /** Records the id under which an operator has added this member to a shared log. */
   void adopt(long id) throws IOException {
     shared.get().adopt(identity(), id);
@@ -292,11 +421,11 @@ final class DataDirectory {
   }
 
   boolean isOpen() {
-    return identity != null;
+    return opened.isDone();
   }
 
   MemberIdentity identity() {
-    return Objects.requireNonNull(identity, "the data directory is not open");
+    return opened.resultNow();
   }
 
   /** The members of the cluster that this start has joined; otherwise empty. */

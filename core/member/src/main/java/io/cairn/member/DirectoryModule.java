@@ -21,7 +21,12 @@ interface DirectoryModule {
   }
 
   @Provides
-  static SharedLogMarks marks(Volume volume) {
+  static Marks marks(Volume volume) {
+    return new Marks(volume.disk());
+  }
+
+  @Provides
+  static SharedLogMarks sharedLogMarks(Volume volume) {
     return new SharedLogMarks(volume.disk(), volume.path());
   }
 

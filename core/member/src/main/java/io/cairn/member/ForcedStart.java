@@ -5,6 +5,7 @@ import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.kernel.Kernel;
 import io.cairn.kernel.cluster.ClusterDescription;
+import io.cairn.kernel.cluster.Joiner;
 import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.kernel.cluster.Takeover;
 import io.cairn.kernel.cluster.TakeoverInquiry;
@@ -15,19 +16,23 @@ import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ForcibleConsensus;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Rng;
+import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.network.MemberNetwork;
 import jakarta.inject.Inject;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** Carries out {@code --force-new-cluster} on a member of a quorum (decision 075). */
 final class ForcedStart {
   private final MemberSettings settings;
   private final ForceOption option;
+  private final DataDirectory home;
   private final Founders founders;
-  private final AutoRejoin rejoin;
+  private final Joiner.Environment join;
   private final MemberNetwork network;
+  private final TimeSource time;
   private final Rng rng;
   private final EventLog log;
 
@@ -35,24 +40,27 @@ final class ForcedStart {
   ForcedStart(
       MemberSettings settings,
       ForceOption option,
+      DataDirectory home,
       Founders founders,
-      AutoRejoin rejoin,
+      Joiner.Environment join,
       MemberNetwork network,
+      TimeSource time,
       Rng rng,
       EventLog log) {
     this.settings = settings;
     this.option = option;
+    this.home = home;
     this.founders = founders;
-    this.rejoin = rejoin;
+    this.join = join;
     this.network = network;
+    this.time = time;
     this.rng = rng;
     this.log = log;
   }
 
-  /** Asks the peers, and runs {@code next} once the start of consensus will take over. */
-  void prepare(
-      Kernel kernel, Consensus consensus, MemberIdentity self, Steps steps, Steps.Step<Kernel> next)
-      throws IOException {
+  /** Asks the peers. The result completes when the start of consensus will take over. */
+  CompletableFuture<?> prepare(Kernel kernel, Consensus consensus, Steps steps) throws IOException {
+    MemberIdentity self = home.identity();
     if (!(consensus instanceof ForcibleConsensus engine)) {
       throw new StartRefusal(
           "this consensus engine does not support --force-new-cluster; restore a backup instead");
@@ -69,21 +77,19 @@ final class ForcedStart {
             self.clusterId(),
             self.memberId(),
             rng.next() | 1,
-            rejoin.joinEnvironment().time().wallMillis(),
+            time.wallMillis(),
             kernel.members(),
             stored);
     if (!takeover.isMember()) {
-      throw new StartRefusal(
-          "--force-new-cluster needs a member of the cluster, but this one's log does not list it;"
-              + " use the option on another member, or restore a backup");
+      home.learn(steps, StartAction.Fact.UNLISTED);
     }
     if (stored.isRejected()) {
-      option.requireAcceptedLoss("the cluster has found this data directory to be an older copy");
+      option.requireAcceptedLoss(
+          "the cluster has refused this data directory as an older copy, or has removed its"
+              + " member");
     }
-    var inquiry =
-        new TakeoverInquiry(
-            takeover, network, rejoin.joinEnvironment(), founders.known().contacts());
-    steps.after(
+    var inquiry = new TakeoverInquiry(takeover, network, join, founders.known().contacts());
+    return steps.then(
         steps.untilEnd(inquiry.start()),
         peers -> {
           Optional<String> objection = takeover.findObjection(peers);
@@ -92,7 +98,6 @@ final class ForcedStart {
           }
           engine.force(takeover.changes());
           announce(takeover, peers, stored);
-          next.run(kernel);
         });
   }
 

@@ -2,7 +2,6 @@
 package io.cairn.member;
 
 import io.cairn.spi.environment.Disk;
-import io.cairn.spi.network.MemberNetwork;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.io.IOException;
@@ -15,15 +14,13 @@ final class Founders {
   private final MemberSettings settings;
   private final Naming naming;
   private final Disk disk;
-  private final MemberNetwork network;
   private @Nullable Bootstrap bootstrap;
 
   @Inject
-  Founders(MemberSettings settings, Naming naming, Disk disk, MemberNetwork network) {
+  Founders(MemberSettings settings, Naming naming, Disk disk) {
     this.settings = settings;
     this.naming = naming;
     this.disk = disk;
-    this.network = network;
   }
 
   /** Bootstraps a member that has no identity yet. Discovery may block. */
@@ -33,7 +30,7 @@ final class Founders {
       if (found.isPresent()) {
         found.get().write(disk);
       }
-      bootstrap = new Bootstrap(found.orElse(settings.cluster()), network::ask, naming);
+      bootstrap = new Bootstrap(found.orElse(settings.cluster()), naming);
     }
     return bootstrap;
   }
@@ -41,8 +38,7 @@ final class Founders {
   /** Bootstraps a member that has had an identity, without repeating discovery. */
   Bootstrap known() throws IOException {
     if (bootstrap == null) {
-      bootstrap =
-          new Bootstrap(InitialCluster.read(disk, settings.cluster()), network::ask, naming);
+      bootstrap = new Bootstrap(InitialCluster.read(disk, settings.cluster()), naming);
     }
     return bootstrap;
   }

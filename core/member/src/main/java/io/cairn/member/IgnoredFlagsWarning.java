@@ -16,12 +16,6 @@ import java.util.TreeSet;
  * --initial-advertise-peer-urls} apply only to the first start of a member.
  */
 final class IgnoredFlagsWarning {
-  /**
-   * The default peer URL. It applies when an operator simply omits the peer URL options, so it
-   * never causes a warning.
-   */
-  private static final String DEFAULT_URL = "http://localhost:2380";
-
   private IgnoredFlagsWarning() {}
 
   /**
@@ -36,7 +30,7 @@ final class IgnoredFlagsWarning {
     if (members.isEmpty()) {
       return;
     }
-    Set<String> known = new HashSet<>(Set.of(DEFAULT_URL));
+    Set<String> known = new HashSet<>(Set.of(InitialCluster.DEFAULT_URL));
     members.forEach(member -> known.addAll(member.peerUrls()));
     List<String> own = origin.advertisedPeerUrls();
     if (members.stream().anyMatch(member -> member.id() == self && match.belongTo(own, member))) {

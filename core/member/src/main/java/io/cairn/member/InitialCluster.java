@@ -23,8 +23,28 @@ public record InitialCluster(
     boolean joins,
     String token,
     List<String> advertisedPeerUrls) {
+  /** The peer URL of a member whose operator has set none. */
+  static final String DEFAULT_URL = "http://localhost:2380";
+
   private static final String DIRECTORY = "discovery";
   private static final String FILE = DIRECTORY + "/founders";
+
+  /** The peer URLs of this member, as the cluster would list them. */
+  List<String> peerUrls() {
+    return initial.getOrDefault(self, advertisedPeerUrls);
+  }
+
+  /** The peer URLs of the other initial members. */
+  List<String> contacts() {
+    return initial.values().stream()
+        .flatMap(List::stream)
+        .filter(url -> !peerUrls().contains(url))
+        .toList();
+  }
+
+  boolean advertisesDefault() {
+    return advertisedPeerUrls.equals(List.of(DEFAULT_URL));
+  }
 
   /**
    * Saves discovered founders. The first log entries are derived from them, and a second discovery

@@ -8,6 +8,7 @@ import dagger.Provides;
 import io.cairn.kernel.Kernel;
 import io.cairn.kernel.access.AuthFacade;
 import io.cairn.kernel.cluster.FirstUse;
+import io.cairn.kernel.cluster.Joiner;
 import io.cairn.kernel.directory.EngineDirectories;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.spi.auth.AccessPlugin;
@@ -39,6 +40,25 @@ interface KernelModule {
   @Singleton
   static Rng rng(Kernel.Environment environment) {
     return environment.rng().split("member");
+  }
+
+  /** Inject this lazily, because it starts the join lane. */
+  @Provides
+  @Singleton
+  static Joiner.Environment join(
+      Kernel.Environment around,
+      MemberNetwork network,
+      Naming naming,
+      Rng rng,
+      MemberSettings settings) {
+    return new Joiner.Environment(
+        network,
+        around.scheduler(),
+        around.scheduler().lane("join"),
+        around.time(),
+        () -> naming.newId(rng),
+        around.log(),
+        settings.log().electionMillis());
   }
 
   @Provides

@@ -24,6 +24,7 @@ import io.cairn.spi.network.MemberNetwork;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.io.IOException;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -33,25 +34,13 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a member. A start opens the directory, then either fetches a new engine or recovers
- * the state, starts consensus, and admits peers.
+ * One run of a member. Its {@linkplain #start start} is a list of phases.
  *
  * <p>The host ends a run with {@link #stopArchiver} and {@link #stop}, stops the network and the
  * lanes, and calls {@link #close}. These calls must not overlap with a step of the start.
  */
 @Singleton
 public final class MemberRun implements AutoCloseable {
-  private static final String SUPERSEDED =
-      "another member has taken over with --force-new-cluster, and has kept all that this one had"
-          + " committed; add this member again, and start it with an empty data directory, which"
-          + " --auto-rejoin does";
-  private static final String FORKED =
-      "another member has taken over with --force-new-cluster, but lacks entries that this one has"
-          + " committed, so this member stops and keeps its files. To keep the other member's"
-          + " history, add this member again, and start it with an empty data directory. To keep"
-          + " this one, stop all other members, and start this one with --force-new-cluster; if it"
-          + " has that option already, first start it without";
-
   /** The parts that can be created only when the directory is open. */
   static final class Parts {
     private final Lazy<Consensus> consensus;
@@ -60,6 +49,7 @@ public final class MemberRun implements AutoCloseable {
     private final Lazy<Kernel> kernel;
     private final Lazy<Optional<Archiver>> archiver;
     private final Lazy<ForcedStart> forcedStart;
+    private final Lazy<OtherStores> otherStores;
 
     @Inject
     Parts(
@@ -68,14 +58,21 @@ public final class MemberRun implements AutoCloseable {
         Lazy<EngineRebuild.Parts> rebuild,
         Lazy<Kernel> kernel,
         Lazy<Optional<Archiver>> archiver,
-        Lazy<ForcedStart> forcedStart) {
+        Lazy<ForcedStart> forcedStart,
+        Lazy<OtherStores> otherStores) {
       this.consensus = consensus;
       this.engines = engines;
       this.rebuild = rebuild;
       this.kernel = kernel;
       this.archiver = archiver;
       this.forcedStart = forcedStart;
+      this.otherStores = otherStores;
     }
+  }
+
+  /** Does its work, and returns what the next phase has to wait for. It may also end the start. */
+  private interface Phase {
+    CompletableFuture<?> begin(Steps steps) throws IOException;
   }
 
   private final MemberSettings settings;
@@ -94,6 +91,11 @@ public final class MemberRun implements AutoCloseable {
   /** Completes if peers prove during the start that the log is lost. It is cancelled afterwards. */
   private final CompletableFuture<ConsensusException> loss = new CompletableFuture<>();
 
+  /** Completes with a member of another store that has the id of this new one. */
+  private final CompletableFuture<String> caller = new CompletableFuture<>();
+
+  private CompletableFuture<Void> announced = new CompletableFuture<>();
+  private boolean mayClose;
   private Optional<Kernel> opened = Optional.empty();
   private Optional<Archiver> archiver = Optional.empty();
   private Optional<EngineRebuild.Fetch> fetch = Optional.empty();
@@ -140,9 +142,22 @@ public final class MemberRun implements AutoCloseable {
                 stopRequested.isDone() && !home.isOpen()
                     ? new StartResult.Stopped()
                     : failed(failure));
-    steps.after(
-        CompletableFuture.completedFuture(previous),
-        restart -> home.open(restart, steps, _ -> openEngine(steps)));
+    List<Phase> phases =
+        List.of(
+            _ -> home.open(previous, steps),
+            this::prepareEngine,
+            this::openKernel,
+            this::startKernel,
+            this::connect,
+            this::settle,
+            this::askFounders,
+            _ -> parts.otherStores.get().listen(kernel(), caller),
+            this::judgeData,
+            _ -> repair.reported(),
+            this::awaitPlugins,
+            this::createUsers,
+            this::serve);
+    steps.after(done(), _ -> run(phases.iterator(), steps));
     // A callback on stopRequested itself would keep this run's memory reachable after a restart.
     var _ =
         CompletableFuture.anyOf(stopRequested, result)
@@ -150,175 +165,154 @@ public final class MemberRun implements AutoCloseable {
     return result;
   }
 
-  private void openEngine(Steps steps) throws IOException {
-    Optional<Departure> earlier = force.findOusting(home.identity().memberId());
-    if (earlier.isPresent()) {
-      departed.complete(earlier.get());
-      leave(steps);
-      return;
-    }
-    if (replication.rejoins()) {
-      if (parts.consensus.get() instanceof QuorumConsensus quorum) {
-        quorum.whenLogIsLost(this::takeOverLoss);
-      }
+  /** Runs the remaining phases. A lost log or a departure cuts any of them short. */
+  private void run(Iterator<Phase> phases, Steps steps) throws IOException {
+    CompletableFuture<?> phase = phases.next().begin(steps);
+    steps.after(
+        CompletableFuture.anyOf(phase, departed, loss).handle((_, _) -> true),
+        _ -> {
+          if (loss.isDone()) {
+            throw loss.join();
+          } else if (departed.isDone()) {
+            leave(steps);
+          } else {
+            steps.after(phase, _ -> run(phases, steps));
+          }
+        });
+  }
+
+  private static CompletableFuture<?> done() {
+    return CompletableFuture.allOf();
+  }
+
+  private Kernel kernel() {
+    return opened.orElseThrow();
+  }
+
+  private CompletableFuture<?> prepareEngine(Steps steps) throws IOException {
+    if (replication.rejoins() && parts.consensus.get() instanceof QuorumConsensus quorum) {
+      quorum.whenLogIsLost(this::takeOverLoss);
     }
     Optional<Finding> damage = repair.prepare(parts.engines.get(), parts.consensus.get());
-    if (damage.isPresent()) {
-      fetchEngine(damage.get(), steps);
-      return;
+    if (damage.isEmpty()) {
+      return done();
     }
-    Kernel kernel = parts.kernel.get();
-    opened = Optional.of(kernel);
-    if (takesOver()) {
-      parts
-          .forcedStart
-          .get()
-          .prepare(
-              kernel,
-              parts.consensus.get(),
-              home.identity(),
-              steps,
-              _ -> startKernel(kernel, steps));
-    } else {
-      startKernel(kernel, steps);
+    // No leader would send a snapshot to a removed member.
+    var _ =
+        steps
+            .untilEnd(rejoin.watchRemoval(home.identity()))
+            .thenRun(() -> departed.complete(Departure.REMOVED));
+    EngineRebuild.Fetch begun = repair.fetch(parts.rebuild.get(), damage.get());
+    fetch = Optional.of(begun);
+    // Consensus has accepted the log by now. If the log is lost, a record of the rebuild would only
+    // displace that of a pending rejoin.
+    repair.recordFetch(parts.engines.get(), damage.get());
+    startNetwork();
+    return explained(
+        CompletableFuture.anyOf(begun.installed(), begun.cleared()),
+        "the storage engine cannot be rebuilt");
+  }
+
+  private CompletableFuture<?> openKernel(Steps steps) throws IOException {
+    if (fetch.isPresent()) {
+      return restart(
+          fetch.get().cleared().isDone()
+              ? "the storage engine is readable again; restarting to use it"
+              : "the storage engine has been replaced; restarting to use it",
+          steps);
     }
+    opened = Optional.of(parts.kernel.get());
+    return takesOver()
+        ? parts.forcedStart.get().prepare(kernel(), parts.consensus.get(), steps)
+        : done();
   }
 
   private boolean takesOver() {
     return force.isPending() && replication.sharedLogName().isEmpty();
   }
 
-  private void startKernel(Kernel kernel, Steps steps) throws IOException {
-    host.publish(kernel);
+  private CompletableFuture<?> startKernel(Steps steps) throws IOException {
+    host.publish(kernel());
     archiver = parts.archiver.get();
-    StoreFutures.relay(kernel.departed(), departed);
-    host.opened(kernel);
-    CompletableFuture<Void> announced = replication.start(kernel).toCompletableFuture();
+    StoreFutures.relay(kernel().departed(), departed);
+    host.opened(kernel());
+    announced = replication.start(kernel()).toCompletableFuture();
     home.recordFirstStart();
-    CompletableFuture<?> settled =
-        CompletableFuture.anyOf(announced, departed, loss).handle((_, _) -> true);
     // A survivor contacts no former peer, because its directory may be a copy.
-    CompletableFuture<?> mayConnect =
-        takesOver() ? CompletableFuture.anyOf(announced, departed) : CompletableFuture.allOf();
-    steps.after(
-        mayConnect,
-        _ -> {
-          connect();
-          host.connected(kernel);
-          log.info("now serving peer traffic");
-          steps.after(settled, _ -> settle(kernel, announced, steps));
-        });
+    return takesOver() ? announced : done();
   }
 
-  private void connect() {
+  private CompletableFuture<?> connect(Steps steps) {
+    startNetwork();
+    host.connected(kernel());
+    log.info("now serving peer traffic");
+    return announced.handle((_, _) -> true);
+  }
+
+  private void startNetwork() {
     MemberIdentity self = home.identity();
     network.start(self.clusterId(), self.memberId(), self.incarnation(), self.boot());
   }
 
-  private void fetchEngine(Finding damage, Steps steps) throws IOException {
-    // No leader would send a snapshot to a removed member.
-    var _ =
-        steps
-            .untilEnd(rejoin.watchRemoval(home.identity()))
-            .thenRun(() -> departed.complete(Departure.REMOVED));
-    EngineRebuild.Fetch begun = repair.fetch(parts.rebuild.get(), damage);
-    fetch = Optional.of(begun);
-    // Consensus has accepted the log by now. If the log is lost, a record of the rebuild would only
-    // displace that of a pending rejoin.
-    repair.recordFetch(parts.engines.get(), damage);
-    connect();
-    CompletableFuture<?> ended =
-        CompletableFuture.anyOf(begun.installed(), begun.cleared(), departed, loss);
-    steps.after(
-        explained(ended, "the storage engine cannot be rebuilt"),
-        _ -> {
-          requireLogKept();
-          if (departed.isDone()) {
-            leave(steps);
-          } else if (begun.cleared().isDone()) {
-            restart("the storage engine is readable again; restarting to use it", steps);
-          } else {
-            restart("the storage engine has been replaced; restarting to use it", steps);
-          }
-        });
-  }
-
   /** Continues when the cluster has accepted or refused the member. */
-  private void settle(Kernel kernel, CompletableFuture<Void> announced, Steps steps)
-      throws IOException {
-    requireLogKept();
+  private CompletableFuture<?> settle(Steps steps) throws IOException {
     if (announced.state() == Future.State.FAILED
         && announced.exceptionNow() instanceof IdAssignedException assigned) {
       home.adopt(assigned.id());
-      restart(String.valueOf(assigned.getMessage()), steps);
-    } else if (departed.isDone()) {
-      leave(steps);
-    } else {
-      steps.after(
-          explained(announced, "the member could not publish its attributes"),
-          _ -> serve(kernel, steps));
+      return restart(String.valueOf(assigned.getMessage()), steps);
     }
-  }
-
-  private void requireLogKept() {
-    if (!loss.cancel(false)) {
-      throw loss.join();
-    }
-  }
-
-  private void serve(Kernel kernel, Steps steps) throws IOException {
+    explained(announced, "the member could not publish its attributes").join();
     if (force.isPending()) {
       repair.trustEngine();
-      force.useUp();
+      home.recordTakeover();
     }
     rejoin.started(home.identity().memberId());
-    boolean compares = settings.start().comparesData() && home.identity().boot() > 1;
-    steps.after(
-        compares ? requireEqualData(kernel) : CompletableFuture.allOf(),
-        _ -> finishRepair(kernel, steps));
+    return done();
   }
 
-  private void finishRepair(Kernel kernel, Steps steps) {
-    steps.after(
-        CompletableFuture.anyOf(repair.reported(), departed),
-        _ -> {
-          if (repair.reported().isDone()) {
-            repair.finish(kernel);
-          }
-          awaitPlugins(kernel, steps);
-        });
+  /** This member already responds, so of two that start at once, at least one finds the other. */
+  private CompletableFuture<?> askFounders(Steps steps) {
+    return replication.sharedLogName().isEmpty() && OtherStores.isAlone(kernel())
+        ? steps.then(
+            parts.otherStores.get().askFounders(home.identity().clusterId()),
+            urls -> home.learnAlone(urls, steps))
+        : done();
+  }
+
+  private CompletableFuture<?> judgeData(Steps steps) throws IOException {
+    if (caller.isDone()) {
+      home.recordCaller(caller.join());
+      home.learn(steps);
+    }
+    return settings.start().comparesData() && home.identity().boot() > 1
+        ? requireEqualData(kernel())
+        : done();
   }
 
   /** The member keeps voting while it waits, so that the others can withdraw a requirement. */
-  private void awaitPlugins(Kernel kernel, Steps steps) {
-    var plugins = new PluginComparison(kernel.members(), home.identity().memberId(), host, log);
-    steps.after(CompletableFuture.anyOf(plugins.start(), departed), _ -> awaitUsers(kernel, steps));
+  private CompletableFuture<?> awaitPlugins(Steps steps) throws IOException {
+    repair.finish(kernel());
+    return new PluginComparison(kernel().members(), home.identity().memberId(), host, log).start();
   }
 
-  private void awaitUsers(Kernel kernel, Steps steps) throws IOException {
-    boolean mayClose =
+  private CompletableFuture<?> createUsers(Steps steps) {
+    mayClose =
         host.closesStoreInUse()
             || !FirstUse.hasServed(
-                kernel.members().membership(), kernel.published().state().revision());
-    CompletableFuture<Void> created =
+                kernel().members().membership(), kernel().published().state().revision());
+    return explained(
         host.initialUsers()
             .filter(_ -> mayClose)
-            .map(kernel.auth()::initialize)
-            .orElseGet(CompletableFuture::allOf);
-    steps.after(
-        explained(
-            CompletableFuture.anyOf(created, departed),
-            "cannot apply --initial-users-file or the root password"),
-        _ -> {
-          if (departed.isDone()) {
-            leave(steps);
-          } else {
-            steps.end(serving(kernel, mayClose));
-          }
-        });
+            .map(kernel().auth()::initialize)
+            .orElseGet(CompletableFuture::allOf),
+        "cannot apply --initial-users-file or the root password");
   }
 
-  private StartResult serving(Kernel kernel, boolean mayClose) {
+  private CompletableFuture<?> serve(Steps steps) {
+    Kernel kernel = kernel();
+    if (!loss.cancel(false)) {
+      throw loss.join();
+    }
     if (host.initialUsers().isPresent() && !kernel.auth().isEnabled()) {
       throw new StartRefusal(
           "the store is open, although users are configured. "
@@ -336,7 +330,8 @@ public final class MemberRun implements AutoCloseable {
       // Under this name, /readyz lists the same checks as etcd does.
       host.addCheck("linearizable_read", kernel.enableRedirects());
     }
-    return new StartResult.Serving(kernel);
+    steps.end(new StartResult.Serving(kernel));
+    return done();
   }
 
   private CompletableFuture<Void> requireEqualData(Kernel kernel) {
@@ -359,8 +354,8 @@ public final class MemberRun implements AutoCloseable {
   /** Ends the start of a member whose id has been removed from the cluster. */
   private void leave(Steps steps) throws IOException {
     switch (departed.join()) {
-      case SUPERSEDED -> throw StartRefusal.logLost(SUPERSEDED);
-      case FORKED -> throw new StartRefusal(FORKED);
+      case SUPERSEDED -> throw StartRefusal.superseded();
+      case FORKED -> throw StartRefusal.forked();
       case REMOVED -> {}
     }
     steps.after(
@@ -377,9 +372,10 @@ public final class MemberRun implements AutoCloseable {
         });
   }
 
-  private void restart(String reason, Steps steps) {
+  private CompletableFuture<?> restart(String reason, Steps steps) {
     log.info(reason);
     steps.end(new Restart(reason, false));
+    return done();
   }
 
   private StartResult failed(Throwable failure) {
@@ -431,32 +427,34 @@ public final class MemberRun implements AutoCloseable {
     return repair.repairsAtNextStart(failure);
   }
 
-  /** Whether this member has to stop with writes that its cluster lacks. */
-  public boolean isForked() {
-    return departed.getNow(Departure.REMOVED) == Departure.FORKED;
+  /** Whether this member has to stop with data that its cluster lacks. */
+  public boolean needsOperator() {
+    return caller.isDone() || departed.getNow(Departure.REMOVED) == Departure.FORKED;
   }
 
-  /**
-   * Completes when this member has been removed from its cluster and has to stop. Call this once.
-   */
+  /** Completes when this member does not belong to its cluster, and has to stop. Call this once. */
   public CompletionStage<Void> departed() {
     return result
         .thenCompose(started ->
             started instanceof StartResult.Serving
-                ? departed
-                : departed.thenApply(_ -> Departure.REMOVED))
-        .thenAccept(how -> {
-          switch (how) {
-            case SUPERSEDED -> {
-              log.warn(SUPERSEDED);
-              if (replication.rejoins()) {
-                host.restartToRejoin();
-              }
-            }
-            case FORKED -> log.error(FORKED);
-            case REMOVED -> {}
-          }
-        });
+                ? CompletableFuture.anyOf(
+                    departed.thenAccept(this::report),
+                    caller.thenAccept(who -> log.error(StartRefusal.secondStore(who).getMessage())))
+                : departed.thenApply(Object.class::cast))
+        .thenAccept(_ -> {});
+  }
+
+  private void report(Departure how) {
+    switch (how) {
+      case SUPERSEDED -> {
+        log.warn(StartRefusal.superseded().getMessage());
+        if (replication.rejoins()) {
+          host.restartToRejoin();
+        }
+      }
+      case FORKED -> log.error(StartRefusal.forked().getMessage());
+      case REMOVED -> {}
+    }
   }
 
   /** Stops the continuous backup. The stage completes when the last changes have been uploaded. */
@@ -472,17 +470,16 @@ public final class MemberRun implements AutoCloseable {
     opened.ifPresent(Kernel::stop);
   }
 
-  /** Records in the directory that the member has been removed, if it has. No lane is needed. */
+  /** Records in the directory why the member has to stop, if it has to. No lane is needed. */
   public void recordDeparture() {
     try {
       if (departed.isDone()) {
-        replication.departed();
-        if (departed.join() != Departure.REMOVED) {
-          force.recordOusting(home.identity().memberId(), departed.join());
-        }
+        home.recordDeparture(departed.join());
+      } else if (caller.isDone()) {
+        home.recordCaller(caller.join());
       }
     } catch (IOException e) {
-      log.error("cannot record the removal of this member", field("error", home.describe(e)));
+      log.error("cannot record why this member stops", field("error", home.describe(e)));
     }
   }
 

@@ -7,10 +7,14 @@ import java.io.IOException;
 enum StartAction {
   /** Continues under the stored ids. */
   OPEN,
+  /** Asks the other initial members about their cluster, and decides again. */
+  SURVEY,
   /** Derives the ids of a new cluster from its initial members. */
   FOUND,
   /** Takes the id under which an operator has added this member. */
   JOIN,
+  /** Takes the id of a founder that has never run, once all other founders have confirmed that. */
+  JOIN_FOUNDERS,
   /** Founds the cluster if all peers confirm that it is new, and otherwise asks them for an id. */
   ASK_PEERS,
   /** Asks the cluster for a new id, and then moves the old files aside. */
@@ -32,7 +36,17 @@ enum StartAction {
   REFUSE_MISSING_LOG,
   REFUSE_MISSING_STORE,
   REFUSE_EMPTY_SURVIVOR,
-  REFUSE_OVERWRITE;
+  REFUSE_OVERWRITE,
+  REFUSE_OTHER_DIRECTORY,
+  REFUSE_SECOND_STORE,
+  REFUSE_SEPARATE_STORE,
+  REFUSE_SUPERSEDED,
+  REFUSE_FORKED,
+  REFUSE_FORCE_AGAIN,
+  REFUSE_FORCE_ELSEWHERE,
+  REFUSE_OUSTED_SURVIVOR,
+  REFUSE_UNLISTED_SURVIVOR,
+  REFUSE_UNFINISHED_REJOIN;
 
   /**
    * What the start then does with the storage engine. The consensus engine must exist first,
@@ -58,6 +72,13 @@ enum StartAction {
   enum Fact {
     /** {@code --force-new-cluster}, unless it is used up. */
     FORCED,
+    /** The option is still set after a start with it was refused. */
+    FORCE_WAS_REFUSED,
+    /** The option is still set, and was used up at another address or path. */
+    FORCE_USED_ELSEWHERE,
+    ACCEPTS_LOSS,
+    /** A setting without effect names another directory, which holds a store. */
+    OTHER_DIRECTORY,
     /** {@code --initial-cluster-state=existing}. */
     JOINS,
     /** {@code --auto-rejoin} is in effect, and the initial cluster has other members. */
@@ -80,7 +101,24 @@ enum StartAction {
     REMOVED,
     STORE_EXISTS,
     /** The directory has followed the shared log that exists. */
-    STORE_IS_OWN
+    STORE_IS_OWN,
+    /** Another member has taken over, with all that this one had committed. */
+    SUPERSEDED,
+    /** Another member has taken over, and lacks entries that this one has committed. */
+    FORKED,
+    /** An unknown member of the same cluster id has called a store that was just founded alone. */
+    CALLED,
+    /** An unfinished rejoin has moved the member's former data aside. */
+    KEPT_DATA,
+    SURVEYED,
+    /** A cluster that the options do not found lists this member as a founder that never ran. */
+    AWAITED,
+    /** The log does not list this member. Known when a takeover has read the log. */
+    UNLISTED,
+    /** The cluster has only ever had this member. Known when it has applied its log. */
+    ALONE,
+    /** Another founder in the options responds for another cluster. Known when it was asked. */
+    FOUNDER_ELSEWHERE
   }
 
   /** Supplies facts on demand, because some need a database or a file that may be damaged. */
@@ -89,6 +127,13 @@ enum StartAction {
   }
 
   static StartAction decide(Facts facts) throws IOException {
+    // A moved directory must not take over again, and a forced copy must not pass as the original.
+    if (facts.hold(Fact.FORCE_USED_ELSEWHERE)) {
+      return REFUSE_FORCE_ELSEWHERE;
+    }
+    if (facts.hold(Fact.FORCE_WAS_REFUSED)) {
+      return REFUSE_FORCE_AGAIN;
+    }
     if (facts.hold(Fact.LOG_LOST)) {
       return REJOIN;
     }
@@ -110,7 +155,8 @@ enum StartAction {
     // log, which holds its votes and the entries that it has acknowledged.
     if (facts.hold(Fact.VOLATILE_BACKEND)
         && facts.hold(Fact.SOLE_FOUNDER)
-        && !facts.hold(Fact.HAS_MET_OTHERS)) {
+        && !facts.hold(Fact.HAS_MET_OTHERS)
+        && !facts.hold(Fact.CALLED)) {
       return FORGET;
     }
     if (!isShared && !facts.hold(Fact.HAS_LOG)) {
@@ -120,13 +166,45 @@ enum StartAction {
     if (wantsSeed && facts.hold(Fact.SEEDABLE) && !facts.hold(Fact.STORE_IS_OWN)) {
       return facts.hold(Fact.STORE_EXISTS) ? REFUSE_OVERWRITE : SEED;
     }
-    return isShared && facts.hold(Fact.REMOVED) ? RENEW_ID : OPEN;
+    return isShared && facts.hold(Fact.REMOVED) ? RENEW_ID : whenOpen(facts);
+  }
+
+  /** The last part of {@link #decide}. A start repeats it whenever it has learned more. */
+  static StartAction whenOpen(Facts facts) throws IOException {
+    if (facts.hold(Fact.FORCED)) {
+      if (facts.hold(Fact.UNLISTED)) {
+        return facts.hold(Fact.KEPT_DATA) ? REFUSE_UNFINISHED_REJOIN : REFUSE_UNLISTED_SURVIVOR;
+      }
+      boolean isOusted = facts.hold(Fact.SUPERSEDED) || facts.hold(Fact.FORKED);
+      return isOusted && !facts.hold(Fact.ACCEPTS_LOSS) ? REFUSE_OUSTED_SURVIVOR : OPEN;
+    }
+    if (facts.hold(Fact.FORKED)) {
+      return REFUSE_FORKED;
+    }
+    if (facts.hold(Fact.SUPERSEDED)) {
+      return REFUSE_SUPERSEDED;
+    }
+    if (facts.hold(Fact.CALLED)) {
+      return REFUSE_SECOND_STORE;
+    }
+    return facts.hold(Fact.ALONE) && facts.hold(Fact.FOUNDER_ELSEWHERE)
+        ? REFUSE_SEPARATE_STORE
+        : OPEN;
   }
 
   private static StartAction whenEmpty(Facts facts) throws IOException {
+    if (facts.hold(Fact.OTHER_DIRECTORY)) {
+      return REFUSE_OTHER_DIRECTORY;
+    }
     if (!facts.hold(Fact.SHARED_LOG)) {
       if (facts.hold(Fact.FORCED)) {
-        return REFUSE_EMPTY_SURVIVOR;
+        return facts.hold(Fact.KEPT_DATA) ? REFUSE_UNFINISHED_REJOIN : REFUSE_EMPTY_SURVIVOR;
+      }
+      if (!facts.hold(Fact.SURVEYED)) {
+        return SURVEY;
+      }
+      if (facts.hold(Fact.AWAITED)) {
+        return JOIN_FOUNDERS;
       }
       if (facts.hold(Fact.MAY_ASK_PEERS)) {
         return ASK_PEERS;

@@ -48,12 +48,39 @@ public final class StartRefusal extends IllegalStateException {
     return isLost ? logLost(message) : new StartRefusal(message);
   }
 
+  static StartRefusal superseded() {
+    return logLost(
+        "another member has taken over with --force-new-cluster, and has kept all that this one had"
+            + " committed; add this member again, and start it with an empty data directory, which"
+            + " --auto-rejoin does");
+  }
+
+  static StartRefusal forked() {
+    return new StartRefusal(
+        "another member has taken over with --force-new-cluster, but lacks entries that this one"
+            + " has committed, so this member stops and keeps its files. To keep the other member's"
+            + " history, add this member again, and start it with an empty data directory. To keep"
+            + " this one, stop all other members, and start this one with --force-new-cluster and"
+            + " --accept-data-loss; if it has the first option already, first start it without");
+  }
+
+  static StartRefusal secondStore(String caller) {
+    return new StartRefusal(
+        "this member has founded a new store, but %s has called it for a running cluster with the same id, so this member stops. If its former data directory exists, mount it or correct --data-dir. Otherwise remove the member and add it again, and start it with an empty data directory and the options that 'etcdctl member add' prints. If that cluster is obsolete, stop its members, and start this one once with --force-new-cluster"
+            .formatted(caller));
+  }
+
   /** Whether {@code failure} or one of its causes reports a lost log. */
   static boolean isLogLost(Throwable failure) {
     return failure instanceof MemberDirectory.IdentityLost
         || (failure instanceof StartRefusal refusal && refusal.isLogLost)
         || (failure instanceof ConsensusException consensus && consensus.isLogLost())
         || (failure.getCause() != null && isLogLost(failure.getCause()));
+  }
+
+  @Override
+  public String getMessage() {
+    return String.valueOf(super.getMessage());
   }
 
   List<String> hints() {

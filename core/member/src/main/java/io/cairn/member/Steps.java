@@ -48,6 +48,19 @@ record Steps(
     }
   }
 
+  /** Like {@link #after}. The result completes when {@code next} has run. */
+  <T extends @Nullable Object> CompletableFuture<?> then(
+      CompletableFuture<T> awaited, Step<T> next) {
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    after(
+        awaited,
+        value -> {
+          next.run(value);
+          done.complete(true);
+        });
+    return done;
+  }
+
   private static Throwable unwrap(Throwable failure) {
     if (failure instanceof Error error) {
       throw error;

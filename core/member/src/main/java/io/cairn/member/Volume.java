@@ -24,6 +24,11 @@ public interface Volume {
   /** Excludes other processes. The creator of the volume releases the lock. */
   default void lock() {}
 
+  /** Whether another data directory holds a store. */
+  default boolean holdsStore(String path) {
+    return false;
+  }
+
   /** Explains a failure to the operator. */
   default String describe(IOException failure) {
     return failure.toString();

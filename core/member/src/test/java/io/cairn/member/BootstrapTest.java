@@ -10,15 +10,19 @@ import static org.assertj.core.api.InstanceOfAssertFactories.type;
 import io.cairn.kernel.cluster.ClusterDescription;
 import io.cairn.kernel.cluster.Joiner;
 import io.cairn.kernel.cluster.Membership;
+import io.cairn.kernel.cluster.Survey;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.spi.consensus.ConfigurationChange;
+import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Member;
+import java.lang.reflect.Proxy;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -36,6 +40,7 @@ final class BootstrapTest {
   private final Map<String, Bytes> answers = new LinkedHashMap<>();
 
   private final Map<String, String> addresses = new TreeMap<>();
+  private final List<String> silent = new ArrayList<>();
   private final List<String> asked = new ArrayList<>();
 
   @Test
@@ -66,7 +71,7 @@ final class BootstrapTest {
   void onlyFoundersLogBeginsWithMembers() throws Exception {
     Map<String, List<String>> initial = Map.of("a", List.of(A), "b", List.of(B));
     Bootstrap bootstrap = bootstrap("a", founding(initial, "t", A));
-    Joiner.Ids outcome = bootstrap.found().join().ids();
+    Joiner.Ids outcome = bootstrap.found(survey(bootstrap));
 
     assertThat(bootstrap.firstEntries(identity(outcome.clusterId(), outcome.memberId())))
         .hasSize(2)
@@ -184,6 +189,35 @@ final class BootstrapTest {
   }
 
   @Test
+  void founderIsAwaitedOnlyByARestoredClusterThatHasNotSeenItRun() {
+    Joiner.Ids own = decide("c", founding(abc(), "t", C));
+    List<Member> unstarted =
+        abc().entrySet().stream()
+            .map(each ->
+                new Member(
+                    Naming.LITERAL.founderId(each.getValue(), "t"),
+                    each.getKey(),
+                    each.getValue(),
+                    List.of(),
+                    false))
+            .toList();
+    answers.put(A, describe(own.clusterId(), unstarted, List.of()));
+    assertThat(findAwaited("c", founding(abc(), "t", C))).as("an ordinary founder").isEmpty();
+
+    answers.put(A, describe(CLUSTER, unstarted, List.of()));
+    assertThat(findAwaited("c", founding(abc(), "t", C)))
+        .map(Joiner.Ids::clusterId)
+        .contains(CLUSTER);
+    assertThat(findAwaited("c", joining(abc()))).map(Joiner.Ids::memberId).contains(own.memberId());
+    assertThat(findAwaited("c", founding(abc(), "u", C))).as("another token").isEmpty();
+
+    answers.put(B, describe(CLUSTER, List.of(member(own.memberId(), "c", C)), List.of()));
+    assertThat(findAwaited("c", joining(abc()))).isEmpty();
+    assertThatThrownBy(() -> decide("c", founding(abc(), "t", C)))
+        .hasMessageContaining("has already been bootstrapped");
+  }
+
+  @Test
   void founderThatWasRemovedMeanwhileIsRefused() throws Exception {
     Map<String, List<String>> initial = Map.of("a", List.of(A), "b", List.of(B));
     Joiner.Ids first = decide("a", founding(initial, "t", A));
@@ -197,6 +231,7 @@ final class BootstrapTest {
   @Test
   void joiningMemberTakesTheIdsFromTheCluster() throws Exception {
     Member self = member(-3, "", C);
+    silent.add(A);
     answers.put(
         B, describe(CLUSTER, List.of(member(1, "a", A), member(2, "b", B), self), List.of()));
 
@@ -328,27 +363,39 @@ final class BootstrapTest {
 
   private Joiner.Ids decide(String name, InitialCluster origin) {
     Bootstrap bootstrap = bootstrap(name, origin);
-    CompletableFuture<Joiner.Ids> ids =
-        origin.joins()
-            ? bootstrap.join(Runnable::run)
-            : bootstrap.found().thenApply(Bootstrap.Founder::ids);
-    if (ids.isCompletedExceptionally()) {
-      throw (StartRefusal) ids.exceptionNow();
+    Survey survey = survey(bootstrap);
+    return origin.joins() ? bootstrap.join(survey) : bootstrap.found(survey);
+  }
+
+  private Optional<Joiner.Ids> findAwaited(String name, InitialCluster origin) {
+    Bootstrap bootstrap = bootstrap(name, origin);
+    return bootstrap.findAwaited(survey(bootstrap));
+  }
+
+  private Survey survey(Bootstrap bootstrap) {
+    Object network =
+        Proxy.newProxyInstance(
+            PeerNetwork.class.getClassLoader(),
+            new Class<?>[] {PeerNetwork.class},
+            (_, _, arguments) -> ask((String) arguments[0]));
+    return bootstrap.survey((PeerNetwork) network, 1).resultNow();
+  }
+
+  private CompletableFuture<Bytes> ask(String url) {
+    asked.add(url);
+    if (silent.contains(url)) {
+      return new CompletableFuture<>();
     }
-    return ids.resultNow();
+    Bytes answer = answers.get(url);
+    return answer == null
+        ? CompletableFuture.failedFuture(new IllegalStateException("no member at " + url))
+        : CompletableFuture.completedFuture(answer);
   }
 
   private Bootstrap bootstrap(String name, InitialCluster origin) {
     return new Bootstrap(
         new InitialCluster(
             name, origin.initial(), origin.joins(), origin.token(), origin.advertisedPeerUrls()),
-        (url, timeout) -> {
-          asked.add(url);
-          Bytes answer = answers.get(url);
-          return answer == null
-              ? CompletableFuture.failedFuture(new IllegalStateException("no member at " + url))
-              : CompletableFuture.completedFuture(answer);
-        },
         host -> {
           String address = addresses.get(host);
           if (address == null) {

@@ -4,53 +4,84 @@ package io.cairn.member;
 import static io.cairn.member.StartAction.ASK_PEERS;
 import static io.cairn.member.StartAction.FORGET;
 import static io.cairn.member.StartAction.FOUND;
+import static io.cairn.member.StartAction.Fact.ACCEPTS_LOSS;
+import static io.cairn.member.StartAction.Fact.ALONE;
+import static io.cairn.member.StartAction.Fact.AWAITED;
+import static io.cairn.member.StartAction.Fact.CALLED;
 import static io.cairn.member.StartAction.Fact.FORCED;
+import static io.cairn.member.StartAction.Fact.FORCE_USED_ELSEWHERE;
+import static io.cairn.member.StartAction.Fact.FORCE_WAS_REFUSED;
+import static io.cairn.member.StartAction.Fact.FORKED;
+import static io.cairn.member.StartAction.Fact.FOUNDER_ELSEWHERE;
 import static io.cairn.member.StartAction.Fact.HAS_IDENTITY;
 import static io.cairn.member.StartAction.Fact.HAS_LOG;
 import static io.cairn.member.StartAction.Fact.HAS_MET_OTHERS;
 import static io.cairn.member.StartAction.Fact.HAS_STARTED;
 import static io.cairn.member.StartAction.Fact.JOINS;
+import static io.cairn.member.StartAction.Fact.KEPT_DATA;
 import static io.cairn.member.StartAction.Fact.LOG_LOST;
 import static io.cairn.member.StartAction.Fact.MAY_ASK_PEERS;
 import static io.cairn.member.StartAction.Fact.OTHER_BACKEND;
 import static io.cairn.member.StartAction.Fact.OTHER_CONSENSUS;
+import static io.cairn.member.StartAction.Fact.OTHER_DIRECTORY;
 import static io.cairn.member.StartAction.Fact.REMOVED;
 import static io.cairn.member.StartAction.Fact.SEEDABLE;
 import static io.cairn.member.StartAction.Fact.SHARED_LOG;
 import static io.cairn.member.StartAction.Fact.SOLE_FOUNDER;
 import static io.cairn.member.StartAction.Fact.STORE_EXISTS;
 import static io.cairn.member.StartAction.Fact.STORE_IS_OWN;
+import static io.cairn.member.StartAction.Fact.SUPERSEDED;
+import static io.cairn.member.StartAction.Fact.SURVEYED;
+import static io.cairn.member.StartAction.Fact.UNLISTED;
 import static io.cairn.member.StartAction.Fact.VOLATILE_BACKEND;
 import static io.cairn.member.StartAction.JOIN;
+import static io.cairn.member.StartAction.JOIN_FOUNDERS;
 import static io.cairn.member.StartAction.JOIN_STORE;
 import static io.cairn.member.StartAction.OPEN;
 import static io.cairn.member.StartAction.OPEN_STORE;
 import static io.cairn.member.StartAction.REFUSE_EMPTY_SURVIVOR;
+import static io.cairn.member.StartAction.REFUSE_FORCE_AGAIN;
+import static io.cairn.member.StartAction.REFUSE_FORCE_ELSEWHERE;
+import static io.cairn.member.StartAction.REFUSE_FORKED;
 import static io.cairn.member.StartAction.REFUSE_MISSING_LOG;
 import static io.cairn.member.StartAction.REFUSE_MISSING_STORE;
 import static io.cairn.member.StartAction.REFUSE_OTHER_BACKEND;
 import static io.cairn.member.StartAction.REFUSE_OTHER_CONSENSUS;
+import static io.cairn.member.StartAction.REFUSE_OTHER_DIRECTORY;
+import static io.cairn.member.StartAction.REFUSE_OUSTED_SURVIVOR;
 import static io.cairn.member.StartAction.REFUSE_OVERWRITE;
+import static io.cairn.member.StartAction.REFUSE_SECOND_STORE;
+import static io.cairn.member.StartAction.REFUSE_SEPARATE_STORE;
+import static io.cairn.member.StartAction.REFUSE_SUPERSEDED;
+import static io.cairn.member.StartAction.REFUSE_UNFINISHED_REJOIN;
+import static io.cairn.member.StartAction.REFUSE_UNLISTED_SURVIVOR;
 import static io.cairn.member.StartAction.REJOIN;
 import static io.cairn.member.StartAction.RENEW_ID;
 import static io.cairn.member.StartAction.RETRY_FIRST_START;
 import static io.cairn.member.StartAction.SEED;
+import static io.cairn.member.StartAction.SURVEY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.member.StartAction.Fact;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
 final class StartActionTest {
-  private static final Set<Fact> EMPTY = Set.of();
+  private static final Set<Fact> EMPTY = Set.of(SURVEYED);
   private static final Set<Fact> USED = Set.of(HAS_IDENTITY, HAS_STARTED);
   private static final Set<Fact> EMPTY_SHARED = Set.of(SHARED_LOG, SEEDABLE);
   private static final Set<Fact> USED_SHARED =
@@ -60,7 +91,31 @@ final class StartActionTest {
 
   static final List<Row> TABLE =
       List.of(
+          row(SURVEY, Set.of()),
           row(FOUND, EMPTY),
+          row(JOIN_FOUNDERS, EMPTY, AWAITED),
+          row(JOIN_FOUNDERS, EMPTY, AWAITED, JOINS, MAY_ASK_PEERS),
+          row(REFUSE_OTHER_DIRECTORY, Set.of(), OTHER_DIRECTORY),
+          row(REFUSE_OTHER_DIRECTORY, EMPTY_SHARED, OTHER_DIRECTORY),
+          row(OPEN, USED, HAS_LOG, OTHER_DIRECTORY),
+          row(REFUSE_SECOND_STORE, USED, HAS_LOG, CALLED),
+          row(REFUSE_SECOND_STORE, USED, HAS_LOG, CALLED, VOLATILE_BACKEND, SOLE_FOUNDER),
+          row(OPEN, USED, HAS_LOG, CALLED, FORCED),
+          row(REFUSE_SEPARATE_STORE, USED, HAS_LOG, ALONE, FOUNDER_ELSEWHERE),
+          row(OPEN, USED, HAS_LOG, ALONE),
+          row(OPEN, USED, HAS_LOG, FOUNDER_ELSEWHERE),
+          row(REFUSE_SUPERSEDED, USED, HAS_LOG, SUPERSEDED),
+          row(REFUSE_FORKED, USED, HAS_LOG, FORKED, ACCEPTS_LOSS),
+          row(REJOIN, USED, HAS_LOG, SUPERSEDED, LOG_LOST),
+          row(REFUSE_OUSTED_SURVIVOR, USED, HAS_LOG, FORCED, SUPERSEDED),
+          row(REFUSE_OUSTED_SURVIVOR, USED, HAS_LOG, FORCED, FORKED),
+          row(OPEN, USED, HAS_LOG, FORCED, SUPERSEDED, ACCEPTS_LOSS),
+          row(REFUSE_FORCE_AGAIN, USED, HAS_LOG, FORCE_WAS_REFUSED),
+          row(REFUSE_FORCE_ELSEWHERE, USED, HAS_LOG, FORCE_USED_ELSEWHERE),
+          row(REFUSE_UNLISTED_SURVIVOR, USED, HAS_LOG, FORCED, UNLISTED, ACCEPTS_LOSS),
+          row(REFUSE_UNFINISHED_REJOIN, USED, HAS_LOG, FORCED, UNLISTED, KEPT_DATA),
+          row(REFUSE_UNFINISHED_REJOIN, EMPTY, FORCED, KEPT_DATA),
+          row(OPEN, USED, HAS_LOG, FORCED, KEPT_DATA),
           row(REFUSE_EMPTY_SURVIVOR, EMPTY, FORCED),
           row(JOIN, EMPTY, JOINS),
           row(ASK_PEERS, EMPTY, MAY_ASK_PEERS),
@@ -133,23 +188,45 @@ final class StartActionTest {
 
   @Test
   void noCombinationOfFactsReplacesDataThatMayBeNeeded() throws IOException {
-    for (int bits = 0; bits < 1 << Fact.values().length; bits++) {
-      Set<Fact> facts = subset(bits);
-      boolean isHarmless =
-          switch (StartAction.decide(facts::contains)) {
-            case FOUND, JOIN, ASK_PEERS, OPEN_STORE, JOIN_STORE -> !facts.contains(HAS_IDENTITY);
-            case RETRY_FIRST_START -> !facts.contains(HAS_STARTED);
-            case FORGET ->
-                facts.contains(VOLATILE_BACKEND)
-                    && !facts.contains(OTHER_BACKEND)
-                    && !facts.contains(HAS_MET_OTHERS);
-            case REJOIN -> facts.contains(LOG_LOST);
-            case SEED -> facts.contains(FORCED) && !facts.contains(STORE_EXISTS);
-            case RENEW_ID -> facts.contains(SHARED_LOG);
-            default -> true;
-          };
-      assertThat(isHarmless).as(facts::toString).isTrue();
-    }
+    requireOfAllCombinations((action, known) ->
+        switch (action) {
+          case FOUND, JOIN, JOIN_FOUNDERS, ASK_PEERS, OPEN_STORE, JOIN_STORE ->
+              known.lacks(HAS_IDENTITY);
+          case RETRY_FIRST_START -> known.lacks(HAS_STARTED);
+          case FORGET -> known.has(VOLATILE_BACKEND) && known.lacks(OTHER_BACKEND, HAS_MET_OTHERS);
+          case REJOIN -> known.has(LOG_LOST);
+          case SEED -> known.has(FORCED) && known.lacks(STORE_EXISTS);
+          case RENEW_ID -> known.has(SHARED_LOG);
+          default -> true;
+        });
+  }
+
+  @Test
+  void noStoreBeginsOrServesWhileAFactSuggestsThatAnotherExists() throws IOException {
+    requireOfAllCombinations((action, known) ->
+        switch (action) {
+          case FOUND, ASK_PEERS -> known.has(SURVEYED) && known.lacks(OTHER_DIRECTORY, AWAITED);
+          case OPEN_STORE -> known.lacks(OTHER_DIRECTORY);
+          case FORGET -> known.lacks(CALLED);
+          case OPEN ->
+              known.has(FORCED)
+                  || (known.lacks(SUPERSEDED, FORKED, CALLED)
+                      && (known.lacks(ALONE) || known.lacks(FOUNDER_ELSEWHERE)));
+          default -> true;
+        });
+  }
+
+  @Test
+  void forceActsOnceAndLosesNoKnownWritesUnasked() throws IOException {
+    requireOfAllCombinations((action, known) ->
+        switch (action) {
+          case REFUSE_FORCE_AGAIN, REFUSE_FORCE_ELSEWHERE -> true;
+          case OPEN ->
+              known.lacks(FORCE_WAS_REFUSED, FORCE_USED_ELSEWHERE)
+                  && (known.lacks(FORCED) || known.lacks(UNLISTED))
+                  && (known.lacks(SUPERSEDED, FORKED) || known.has(ACCEPTS_LOSS));
+          default -> known.lacks(FORCE_WAS_REFUSED, FORCE_USED_ELSEWHERE);
+        });
   }
 
   @Test
@@ -162,14 +239,36 @@ final class StartActionTest {
     assertThat(asked).isNotEmpty().doesNotContain(STORE_EXISTS, STORE_IS_OWN, MAY_ASK_PEERS);
   }
 
-  private static Set<Fact> subset(int bits) {
-    Set<Fact> facts = EnumSet.noneOf(Fact.class);
-    Fact[] all = Fact.values();
-    for (int i = 0; i < all.length; i++) {
-      if ((bits >> i & 1) == 1) {
-        facts.add(all[i]);
-      }
+  /** The facts that a decision has asked for. It is the same for any values of the others. */
+  private record Known(Map<Fact, Boolean> values) {
+    boolean has(Fact fact) {
+      return values.getOrDefault(fact, false);
     }
-    return facts;
+
+    boolean lacks(Fact... facts) {
+      return Stream.of(facts).noneMatch(fact -> values.getOrDefault(fact, true));
+    }
+  }
+
+  /** Follows each path through the decision, by giving each fact that it asks for both values. */
+  private static void requireOfAllCombinations(BiPredicate<StartAction, Known> rule)
+      throws IOException {
+    Set<StartAction> reached = EnumSet.noneOf(StartAction.class);
+    Deque<Map<Fact, Boolean>> paths = new ArrayDeque<>(List.of(new TreeMap<Fact, Boolean>()));
+    while (!paths.isEmpty()) {
+      Map<Fact, Boolean> path = paths.pop();
+      StartAction action =
+          StartAction.decide(fact -> {
+            if (!path.containsKey(fact)) {
+              path.put(fact, true);
+              paths.push(new TreeMap<>(path));
+              path.put(fact, false);
+            }
+            return new Known(path).has(fact);
+          });
+      reached.add(action);
+      assertThat(rule.test(action, new Known(path))).as("%s after %s", action, path).isTrue();
+    }
+    assertThat(reached).contains(StartAction.values());
   }
 }

@@ -64,6 +64,13 @@ final class FileVolume implements Volume {
     lock.ifPresent(DirectoryLock::close);
   }
 
+  /** The store may be etcd's. A first start that was refused leaves neither of these files. */
+  @Override
+  public boolean holdsStore(String path) {
+    Path member = Path.of(path, MemberDirectory.MEMBER);
+    return Files.exists(member.resolve("FORMAT")) || Files.exists(member.resolve("snap"));
+  }
+
   @Override
   public String describe(IOException failure) {
     return FileFailure.describe(failure);

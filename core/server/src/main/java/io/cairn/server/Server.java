@@ -70,7 +70,7 @@ public final class Server {
   private final EventLog log;
   private final CompletableFuture<Void> departed = new CompletableFuture<>();
   // Written before departed completes.
-  private volatile boolean isForked;
+  private volatile boolean needsOperator;
 
   private Optional<MemberRun> member = Optional.empty();
   private Runnable whenOpened = () -> {};
@@ -216,9 +216,9 @@ public final class Server {
     return departed;
   }
 
-  /** Whether the member has departed with writes that its cluster lacks. */
-  boolean isForked() {
-    return isForked;
+  /** Whether the member has departed with data that its cluster lacks. */
+  boolean needsOperator() {
+    return needsOperator;
   }
 
   /** Assembles the member and binds the addresses. */
@@ -257,7 +257,7 @@ public final class Server {
     started.add("consensus and state machine", run::stop);
     started.add("archiver", () -> stopArchiver(run));
     exit.reportTo(run);
-    StoreFutures.relay(run.departed().thenRun(() -> isForked = run.isForked()), departed);
+    StoreFutures.relay(run.departed().thenRun(() -> needsOperator = run.needsOperator()), departed);
     return run;
   }
 

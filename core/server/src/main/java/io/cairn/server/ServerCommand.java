@@ -165,7 +165,7 @@ public final class ServerCommand {
       }
       var _ = CompletableFuture.anyOf(signal.received(), server.departed()).join();
       boolean departed = !signal.received().isDone();
-      if (departed && !server.isForked()) {
+      if (departed && !server.needsOperator()) {
         log.error(
             "server error",
             field("error", "the member has been permanently removed from the cluster"));
@@ -177,7 +177,7 @@ public final class ServerCommand {
       if (!departed) {
         signal.raise();
       }
-      return server.isForked() ? 1 : 0;
+      return server.needsOperator() ? 1 : 0;
     } catch (StartFailure e) {
       return 1; // The server has logged the cause.
     } catch (Exception | LinkageError e) {

@@ -176,8 +176,9 @@ public final class AttributesPublisher {
     return knowsCluster.getAsBoolean()
         ? "no majority of the voting members accepted it in time; retrying. " + Takeover.ADVICE
         : "this member has no cluster configuration yet; retrying. That is normal while it receives"
-            + " a snapshot. If it is not in the member list, restart it with an empty data"
-            + " directory";
+            + " a snapshot. If it is not in the member list, move its data directory aside, and"
+            + " start it with an empty one. Delete nothing yet: during a rejoin, its former data is"
+            + " in 'repairs' there";
   }
 
   /**

@@ -109,6 +109,15 @@ public final class Repairs implements MetricSource {
         : Optional.of(all.getLast());
   }
 
+  /** The directory to which an unfinished rejoin has moved the member's former files. */
+  public Optional<String> findKeptMember() throws IOException {
+    Optional<String> kept =
+        findPending()
+            .filter(repair -> repair.kind() == Repair.Kind.REJOIN)
+            .map(repair -> KeptFiles.directory(repair.number()) + "/" + MemberDirectory.MEMBER);
+    return kept.isPresent() && disk.exists(kept.get() + "/FORMAT") ? kept : Optional.empty();
+  }
+
   /**
    * Records durably that a repair begins. If a repair of the same kind is pending, it is resumed,
    * so a restart does not count as another repair. A pending repair of another kind is abandoned.

@@ -77,7 +77,7 @@ final class AttributesPublisherTest implements Proposer, EventLog {
     assertThat(lines)
         .singleElement()
         .asString()
-        .contains("has no cluster configuration", "start it with an empty data directory");
+        .contains("has no cluster configuration", "move its data directory aside", "repairs");
   }
 
   @Test

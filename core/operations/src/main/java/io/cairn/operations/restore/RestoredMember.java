@@ -48,6 +48,10 @@ public final class RestoredMember {
     Restoration.Content fill(BulkLoader.Target target) throws IOException;
   }
 
+  /** What a server or the file system leaves in a data directory. A restore keeps it. */
+  private static final List<String> LEFTOVERS =
+      List.of("discovery", "fixtures", "lost+found", OfflineEngine.NATIVES, "repairs", "restoring");
+
   private final ClusterFounding founding;
   private final EventLog log;
   private final ProgressLine progress;
@@ -146,22 +150,40 @@ public final class RestoredMember {
     }
   }
 
-  /** Refuses a directory that is not empty, because a failed restore would delete its contents. */
+  /** Refuses a directory that has content, because a failed restore would delete it. */
   private static void refuseContent(String option, Path directory) throws ToolException {
     if (!Files.exists(directory)) {
       return;
     }
     String refusal = option + " \"" + directory + "\" not empty or could not be read";
-    try (Stream<Path> content = Files.list(directory)) {
-      if (content.findAny().isPresent()) {
+    try {
+      Optional<String> content = findContent(directory);
+      if (content.isPresent()) {
         throw new ToolException(
             refusal
-                + EtcdFiles.find(directory).map(found -> ": it holds " + found).orElse("")
+                + ": it holds "
+                + EtcdFiles.find(directory).orElse("'" + content.get() + "'")
                 + "; stop any member that uses it and move its contents away,"
                 + " or choose another directory");
       }
     } catch (IOException e) {
       throw new ToolException(refusal + ": " + FileFailure.describe(e), e);
+    }
+  }
+
+  /** A start that was refused leaves the directory {@code member} with only its lock. */
+  private static Optional<String> findContent(Path directory) throws IOException {
+    Path member = directory.resolve(MemberDirectory.MEMBER);
+    boolean isUnused = Files.isDirectory(member) && List.of("LOCK").containsAll(list(member));
+    return list(directory).stream()
+        .filter(name -> !LEFTOVERS.contains(name))
+        .filter(name -> !(isUnused && name.equals(MemberDirectory.MEMBER)))
+        .findFirst();
+  }
+
+  private static List<String> list(Path directory) throws IOException {
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.map(entry -> entry.getFileName().toString()).sorted().toList();
     }
   }
 
@@ -184,8 +206,7 @@ public final class RestoredMember {
   }
 
   private void requireUntouched() throws IOException, ToolException {
-    if (!disk.list("").equals(List.of(MemberDirectory.MEMBER))
-        || !disk.list(MemberDirectory.MEMBER).equals(List.of("LOCK"))) {
+    if (findContent(dataDir).isPresent()) {
       throw new ToolException(
           ("data-dir \"%s\" was empty, but another process has written to it since; it "
                   + "was left unchanged")
