@@ -54,7 +54,6 @@ final class DataDirectory {
   private final MemberDirectory directory;
   private final MemberNetwork network;
   private final Marks marks;
-  private final SharedLogMarks sharedMarks;
   private final StoppedMember stopped;
 
   private final CompletableFuture<MemberIdentity> opened = new CompletableFuture<>();
@@ -100,7 +99,6 @@ final class DataDirectory {
     this.directory = DirectoryModule.directory(volume);
     this.network = network;
     this.marks = DirectoryModule.marks(volume);
-    this.sharedMarks = DirectoryModule.sharedLogMarks(volume);
     this.stopped = consensus.stopped();
   }
 
@@ -171,8 +169,8 @@ final class DataDirectory {
       case HAS_LOG -> stopped.hasLog(volume.disk());
       case HAS_MET_OTHERS -> stopped.hasMetOthers(volume.disk());
       case OTHER_BACKEND -> !found.orElseThrow().backend().equals(storage.backend());
-      case OTHER_CONSENSUS -> !sharedMarks.findEngine().equals(replication.sharedLogName());
-      case REMOVED -> sharedMarks.isRemoved();
+      case OTHER_CONSENSUS -> !findSharedLog().equals(replication.sharedLogName());
+      case REMOVED -> marks.has(Mark.REMOVED);
       case STORE_EXISTS -> shared.get().findStore().isPresent();
       case STORE_IS_OWN -> shared.get().hasFollowedStore(found.orElseThrow());
       case SUPERSEDED -> isOusted(Departure.SUPERSEDED);
@@ -187,6 +185,10 @@ final class DataDirectory {
 
   private Optional<MemberSettings.OtherDirectory> findOtherDirectory() {
     return settings.others().stream().filter(other -> volume.holdsStore(other.path())).findFirst();
+  }
+
+  private Optional<String> findSharedLog() throws IOException {
+    return marks.find(Mark.SHARED_LOG).map(String::strip);
   }
 
   private boolean isOusted(Departure how) throws IOException {
@@ -260,7 +262,13 @@ final class DataDirectory {
       case SEED -> boot(shared.get().seed(found.orElseThrow(), storage));
       case REFUSE_OTHER_BACKEND ->
           throw directory.otherBackend(found.orElseThrow(), storage.backend());
-      case REFUSE_OTHER_CONSENSUS -> throw sharedMarks.otherEngine(replication.sharedLogName());
+      case REFUSE_OTHER_CONSENSUS ->
+          throw new StartRefusal(
+              findSharedLog().isPresent()
+                  ? "the data directory '%s' belongs to a store with --consensus %s; start with that option, or move the store with 'etcdctl snapshot save' and 'cairnutl snapshot restore'"
+                      .formatted(volume.path(), findSharedLog().orElseThrow())
+                  : "the data directory '%s' was not created with --consensus %s; use an empty directory to join that store. If the directory has just been restored from a backup, start once with --force-new-cluster to create the store from it"
+                      .formatted(volume.path(), replication.sharedLogName().orElseThrow()));
       case REFUSE_MISSING_LOG -> throw volume.missingLog();
       case REFUSE_MISSING_STORE ->
           throw new StartRefusal(

@@ -25,11 +25,6 @@ interface DirectoryModule {
     return new Marks(volume.disk());
   }
 
-  @Provides
-  static SharedLogMarks sharedLogMarks(Volume volume) {
-    return new SharedLogMarks(volume.disk(), volume.path());
-  }
-
   /** The directory must be open, so whatever depends on the identity is injected lazily. */
   @Provides
   static MemberIdentity identity(DataDirectory home) {

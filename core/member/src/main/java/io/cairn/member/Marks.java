@@ -17,7 +17,11 @@ record Marks(Disk disk) {
     /** This member has founded a store alone, and has not served it for a minute yet. */
     FOUNDED,
     /** The member of another store with the same id that has called in that minute. */
-    CALLED;
+    CALLED,
+    /** The name of the consensus engine, if its log is shared. */
+    SHARED_LOG,
+    /** The member has left the cluster of a shared log. */
+    REMOVED;
 
     private String path() {
       return MemberDirectory.MEMBER + "/" + name();

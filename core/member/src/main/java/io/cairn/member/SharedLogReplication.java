@@ -10,6 +10,7 @@ import io.cairn.kernel.directory.EngineSwap;
 import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.state.StoredNumbers;
+import io.cairn.member.Marks.Mark;
 import io.cairn.restore.Restoration;
 import io.cairn.restore.Seed;
 import io.cairn.spi.consensus.ConfigurationChange;
@@ -39,7 +40,8 @@ import java.util.concurrent.TimeUnit;
 final class SharedLogReplication implements Replication {
   private final MemberSettings settings;
   private final MemberDirectory directory;
-  private final SharedLogMarks marks;
+  private final Volume volume;
+  private final Marks marks;
   private final Naming naming;
   private final Rng rng;
   private final TimeSource time;
@@ -53,13 +55,15 @@ final class SharedLogReplication implements Replication {
       ConsensusSource consensus,
       MemberSettings settings,
       MemberDirectory directory,
-      SharedLogMarks marks,
+      Volume volume,
+      Marks marks,
       Naming naming,
       Rng rng,
       TimeSource time,
       EventLog log) {
     this.settings = settings;
     this.directory = directory;
+    this.volume = volume;
     this.marks = marks;
     this.naming = naming;
     this.rng = rng;
@@ -75,7 +79,7 @@ final class SharedLogReplication implements Replication {
 
   @Override
   public List<ConfigurationChange> prepareLog(MemberIdentity self) throws IOException {
-    marks.recordEngine(shared.plugin().descriptor().name());
+    marks.write(Mark.SHARED_LOG, shared.plugin().descriptor().name() + "\n");
     return List.of();
   }
 
@@ -91,7 +95,7 @@ final class SharedLogReplication implements Replication {
 
   @Override
   public void departed() throws IOException {
-    marks.recordRemoval();
+    marks.write(Mark.REMOVED, "");
     log.info("this member has been removed; at its next start it joins again as a new member");
   }
 
@@ -113,7 +117,7 @@ final class SharedLogReplication implements Replication {
   }
 
   boolean hasFollowedStore(MemberIdentity found) throws IOException {
-    return findStore().equals(OptionalLong.of(found.clusterId())) && marks.hasUsedSharedLog();
+    return findStore().equals(OptionalLong.of(found.clusterId())) && marks.has(Mark.SHARED_LOG);
   }
 
   /**
@@ -160,7 +164,7 @@ final class SharedLogReplication implements Replication {
     try (StorageView view = engine.view()) {
       stored = StoredNumbers.of(view);
     }
-    boolean wasShared = marks.hasUsedSharedLog();
+    boolean wasShared = marks.has(Mark.SHARED_LOG);
     Optional<Seen> seen = wasShared ? plugin.findSeen(disk) : Optional.empty();
     boolean isWhole = seen.filter(known -> known.index() <= stored.appliedIndex()).isPresent();
     if (stored.appliedTerm() == Restoration.TERM
@@ -171,7 +175,7 @@ final class SharedLogReplication implements Replication {
       plugin.detach(disk, new Seen(stored.appliedIndex(), stored.revision()));
       // The mark precedes the new id and the count of this start. Otherwise a crash would leave
       // what looks like a used Raft directory.
-      marks.recordEngine(plugin.descriptor().name());
+      marks.write(Mark.SHARED_LOG, plugin.descriptor().name() + "\n");
       return rename(found.withIds(newClusterId(), found.memberId()));
     }
     boolean hasData = durable && stored.appliedIndex() > 0;
@@ -190,7 +194,7 @@ final class SharedLogReplication implements Replication {
 
   private void requireAcceptedLoss(StoredNumbers stored, Optional<Seen> seen, boolean hasData)
       throws IOException {
-    boolean wasShared = marks.hasUsedSharedLog();
+    boolean wasShared = marks.has(Mark.SHARED_LOG);
     String reached =
         seen.map(known ->
                 "the member has seen revision %d (index %d)"
@@ -201,7 +205,7 @@ final class SharedLogReplication implements Replication {
                     : "the log of its former consensus engine may hold later writes");
     String loss =
         "the storage engine in '%s' ends at revision %d (index %d), but %s"
-            .formatted(marks.shownPath(), stored.revision(), stored.appliedIndex(), reached);
+            .formatted(volume.path(), stored.revision(), stored.appliedIndex(), reached);
     if (hasData && settings.start().acceptsDataLoss()) {
       log.warn("continuing because of --accept-data-loss", field("loss", loss));
       return;
@@ -222,7 +226,7 @@ final class SharedLogReplication implements Replication {
 
   private MemberIdentity rename(MemberIdentity next) throws IOException {
     directory.reidentify(next);
-    marks.clearRemoval();
+    marks.clear(Mark.REMOVED);
     return next;
   }
 

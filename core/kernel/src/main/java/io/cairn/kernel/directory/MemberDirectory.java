@@ -34,10 +34,8 @@ import java.util.zip.CRC32C;
  *   {@link ImageLocation}</td></tr>
  *   <tr><td>{@code LISTEN}</td><td>in the container image: whether the member has listened for
  *   clients on all addresses</td></tr>
- *   <tr><td>{@code FORCED}</td><td>{@code --force-new-cluster} is used up</td></tr>
- *   <tr><td>{@code OUSTED}</td><td>another member has taken over</td></tr>
- *   <tr><td>{@code FOUNDED}, {@code CALLED}</td><td>the store is new; a member of another store
- *   with its id has called it</td></tr>
+ *   <tr><td>{@code FORCED}, {@code OUSTED} and others</td><td>what a run tells later starts; see
+ *   {@code Marks} of the module {@code member}</td></tr>
  *   <tr><td>{@code PEER-KEY}</td><td>the key by which the members recognize each other; the peer
  *   network writes it</td></tr>
  *   <tr><td>{@code wal}</td><td>the consensus log</td></tr>
