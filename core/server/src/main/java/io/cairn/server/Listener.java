@@ -71,17 +71,22 @@ final class Listener {
     return bound;
   }
 
-  synchronized void drain(long timeoutMillis) {
-    if (!isDeferred) {
+  void drain(long timeoutMillis) {
+    if (forbidOpening()) {
       transport.drain(timeoutMillis);
     }
   }
 
-  synchronized void stop() {
-    waiting = null;
-    if (!isDeferred) {
+  void stop() {
+    if (forbidOpening()) {
       transport.stop();
     }
+  }
+
+  /** Returns whether the transport has been started. */
+  private synchronized boolean forbidOpening() {
+    waiting = null;
+    return !isDeferred;
   }
 
   /** Binds the addresses, if the transport can listen before the store is open. */
