@@ -170,7 +170,8 @@ public final class HttpApi implements Extension, HttpFrontend, PeerHttpEndpoints
       found = new KeyEndpoints(services, gateway, texts).endpoint(path);
     }
     if (found == null) {
-      found = new InformationEndpoints(services.store(), settings.gateway()).endpoint(path);
+      found =
+          new InformationEndpoints(services.store(), plugins, settings.gateway()).endpoint(path);
     }
     if (found == null) {
       found = new LogLevelEndpoint(services, log).endpoint(path);

@@ -9,6 +9,7 @@ import io.cairn.apihttp.exchange.GetEndpoint;
 import io.cairn.apihttp.exchange.HttpResponder;
 import io.cairn.apihttp.gateway.ApiDescription;
 import io.cairn.apihttp.gateway.Gateway;
+import io.cairn.spi.plugin.PluginRegistry;
 import io.cairn.spi.store.ApiVersion;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.MaintenanceService;
@@ -25,17 +26,19 @@ public final class InformationEndpoints {
   private static final Gson JSON = new GsonBuilder().disableHtmlEscaping().create();
 
   private final StoreService store;
+  private final PluginRegistry plugins;
   private final boolean gateway;
 
   /** Creates the endpoints. {@code gateway} says whether the JSON gateway is enabled. */
-  public InformationEndpoints(StoreService store, boolean gateway) {
+  public InformationEndpoints(StoreService store, PluginRegistry plugins, boolean gateway) {
+    this.plugins = plugins;
     this.store = store;
     this.gateway = gateway;
   }
 
   public @Nullable Endpoint endpoint(String path) {
     return switch (path) {
-      case "/version" -> new GetEndpoint(InformationEndpoints::version);
+      case "/version" -> new GetEndpoint(this::allVersions);
       case "/debug/vars" -> new GetEndpoint(this::variables);
       case "/openapi.json" -> new GetEndpoint(this::description);
       default -> null;
@@ -49,13 +52,28 @@ public final class InformationEndpoints {
         ApiDescription.json(gateway ? Gateway.routes() : Map.of()));
   }
 
-  /** Sends the server, cluster and storage versions. */
+  /** Sends etcd's versions of server, cluster and storage. */
   static void version(HttpResponder response) {
+    response.send(HttpResponseStatus.OK, HttpResponder.JSON, JSON.toJson(apiVersions()));
+  }
+
+  /** Adds Cairn's own versions. All are strings, because clients may read the object as a map. */
+  private void allVersions(HttpResponder response) {
+    Map<String, String> versions = apiVersions();
+    versions.put("release", plugins.release());
+    versions.put("distribution", plugins.distribution());
+    plugins
+        .running()
+        .forEach(each -> versions.put("plugin:" + each.descriptor().name(), each.version()));
+    response.send(HttpResponseStatus.OK, HttpResponder.JSON, JSON.toJson(versions));
+  }
+
+  private static Map<String, String> apiVersions() {
     Map<String, String> versions = new LinkedHashMap<>();
     versions.put("etcdserver", ApiVersion.SERVER);
     versions.put("etcdcluster", ApiVersion.CLUSTER);
     versions.put("storage", ApiVersion.STORAGE);
-    response.send(HttpResponseStatus.OK, HttpResponder.JSON, JSON.toJson(versions));
+    return versions;
   }
 
   /**

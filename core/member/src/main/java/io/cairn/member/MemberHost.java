@@ -12,6 +12,7 @@ import io.cairn.spi.plugin.HealthCheck;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.Member;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -59,7 +60,7 @@ public interface MemberHost {
 
   /** What this member tells the others about its plugins. */
   default AnnouncedPlugins plugins() {
-    return new AnnouncedPlugins(List.of(), List.of());
+    return new AnnouncedPlugins(List.of(), List.of(), Map.of(), Map.of());
   }
 
   /** Whether a plugin of this name runs. Any thread may call this after {@link #connected}. */

@@ -21,7 +21,7 @@ final class PluginComparison implements HealthCheck, MetricSource {
   private final MemberRegistry members;
   private final long self;
   private final MemberHost host;
-  private final List<String> interceptors;
+  private final AnnouncedPlugins own;
   private final EventLog log;
   private final CompletableFuture<Void> admitted = new CompletableFuture<>();
 
@@ -35,7 +35,7 @@ final class PluginComparison implements HealthCheck, MetricSource {
     this.members = members;
     this.self = self;
     this.host = host;
-    this.interceptors = host.plugins().interceptors();
+    this.own = host.plugins();
     this.log = log;
   }
 
@@ -59,8 +59,8 @@ final class PluginComparison implements HealthCheck, MetricSource {
   public void collect(MetricSink sink) {
     sink.gauge(
             "cairn_plugin_differences",
-            "Members with other interceptors, and members that require a plugin which this one"
-                + " lacks.")
+            "Members with other interceptors, versions or options, and members that require a"
+                + " plugin which this one lacks.")
         .add(problems.size());
   }
 
@@ -105,14 +105,24 @@ final class PluginComparison implements HealthCheck, MetricSource {
                   .formatted(name, missing, admitted.isDone() ? " after its next start" : ""),
               "Restart this member with the plugins, or that member without --required-plugins."));
     }
-    return other.interceptors().equals(interceptors)
+    if (!other.interceptors().equals(own.interceptors())) {
+      return Optional.of(
+          new Problem(
+              Severity.WARNING,
+              "The member '%s' runs the interceptors %s, but this member runs %s."
+                  .formatted(name, other.interceptors(), own.interceptors()),
+              "Clients can bypass a policy that a member lacks. Install it on all members, and"
+                  + " name it in --required-plugins."));
+    }
+    List<String> differences = own.differencesOf(other);
+    return differences.isEmpty()
         ? Optional.empty()
         : Optional.of(
             new Problem(
                 Severity.WARNING,
-                "The member '%s' runs the interceptors %s, but this member runs %s."
-                    .formatted(name, other.interceptors(), interceptors),
-                "Clients can bypass a policy that a member lacks. Install it on all members, and"
-                    + " name it in --required-plugins."));
+                "The member '%s' differs from this one: %s."
+                    .formatted(name, String.join("; ", differences)),
+                "The members may enforce different rules. Finish the upgrade or the change of"
+                    + " options on all of them."));
   }
 }

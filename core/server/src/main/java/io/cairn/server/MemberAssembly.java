@@ -38,6 +38,7 @@ import io.cairn.server.config.ServerConfig;
 import io.cairn.server.discovery.FounderDiscovery;
 import io.cairn.server.metrics.ServerMetrics;
 import io.cairn.server.plugins.Choice;
+import io.cairn.server.plugins.ComparedSettings;
 import io.cairn.server.process.IndexLimit;
 import io.cairn.server.process.LogOptions;
 import io.cairn.server.process.MachineSpareMemory;
@@ -71,6 +72,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Gives {@link MemberComponent} the server's options, plugins and environment. */
 final class MemberAssembly {
@@ -332,6 +334,7 @@ final class MemberAssembly {
     private final Optional<InitialRestore> firstState;
     private final Consumer<Kernel> whenConnected;
     private final PluginRegistry registry = parts.get(PluginRegistry.class);
+    private @Nullable AnnouncedPlugins announced;
 
     Host(MemoryPlan plan, Optional<ArchiveOptions> archive, Consumer<Kernel> whenConnected) {
       this.plan = plan;
@@ -377,7 +380,15 @@ final class MemberAssembly {
 
     @Override
     public AnnouncedPlugins plugins() {
-      return new AnnouncedPlugins(parts.requestPlugins().interceptorNames(), parts.required());
+      if (announced == null) {
+        announced =
+            new AnnouncedPlugins(
+                parts.requestPlugins().interceptorNames(),
+                parts.required(),
+                ComparedSettings.versions(parts.plugins(), registry.distribution()),
+                ComparedSettings.options(parts.plugins(), parts.settings()));
+      }
+      return announced;
     }
 
     @Override

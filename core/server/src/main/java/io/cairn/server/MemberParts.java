@@ -85,8 +85,8 @@ import org.jspecify.annotations.Nullable;
 final class MemberParts implements PluginContext {
 
   private final ServerConfig config;
-  private final PluginRegistry registry = new PluginRegistry();
   private final SharedAccess sharedAccess = new SharedAccess();
+  private final PluginRegistry registry;
   private final MetricRegistry metrics;
   private final List<Object> services;
 
@@ -110,12 +110,14 @@ final class MemberParts implements PluginContext {
 
   private @Nullable ConsensusOptions consensusOptions;
   private @Nullable Extensions extensions;
+  private @Nullable BackendStack backendStack;
 
   private @Nullable RequestPlugins requestPlugins;
 
   @Inject
   MemberParts(
       ServerConfig config,
+      PluginRegistry registry,
       MetricRegistry metrics,
       EventLog log,
       Scheduler scheduler,
@@ -125,6 +127,7 @@ final class MemberParts implements PluginContext {
       ClientMemory memory,
       RequestTracer tracer) {
     this.config = config;
+    this.registry = registry;
     this.metrics = metrics;
     this.services = List.of(registry, metrics, log, scheduler, time, disk, exit, memory, tracer);
   }
@@ -145,9 +148,16 @@ final class MemberParts implements PluginContext {
     return plugins().choose(choice, givenName(choice));
   }
 
-  /** Returns the backend and the decorators that the configuration selects. */
+  /** Returns the backend and the decorators that the configuration or the data directory names. */
   BackendStack backendStack() {
-    return BackendStack.of(plugins(), givenName(Choice.BACKEND));
+    if (backendStack == null) {
+      String given = givenName(Choice.BACKEND);
+      backendStack =
+          given.isEmpty()
+              ? BackendStack.ofDirectory(plugins(), get(Disk.class), config.dataDir())
+              : BackendStack.of(plugins(), given);
+    }
+    return backendStack;
   }
 
   private String givenName(Choice choice) {
@@ -466,6 +476,12 @@ final class MemberParts implements PluginContext {
         .info(
             "started plugins",
             field("running", String.valueOf(names.get(true))),
-            field("not-chosen-or-not-enabled", String.valueOf(names.get(false))));
+            field("not-chosen-or-not-enabled", String.valueOf(names.get(false))),
+            field("distribution", registry.distribution()),
+            field(
+                "versions",
+                running.stream()
+                    .map(each -> (each.descriptor().name() + " " + each.version()).strip())
+                    .toList()));
   }
 }

@@ -5,6 +5,7 @@ import dagger.Binds;
 import dagger.Module;
 import dagger.Provides;
 import io.cairn.environment.FileDisk;
+import io.cairn.environment.Release;
 import io.cairn.environment.SplitMixRng;
 import io.cairn.environment.SystemTime;
 import io.cairn.environment.ThreadLanes;
@@ -23,6 +24,7 @@ import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.metrics.MetricRegistry;
+import io.cairn.spi.plugin.PluginRegistry;
 import io.cairn.spi.tracing.RequestTracer;
 import jakarta.inject.Singleton;
 
@@ -103,5 +105,11 @@ interface ServerModule {
     Repairs repairs = new Repairs(disk, time, log, config.get(RepairOptions.LIMIT));
     metrics.add(repairs);
     return repairs;
+  }
+
+  @Provides
+  @Singleton
+  static PluginRegistry plugins() {
+    return new PluginRegistry(Release.current().name(), Release.findDistribution().orElse("cairn"));
   }
 }

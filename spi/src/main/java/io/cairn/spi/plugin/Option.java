@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
  * @param secret whether the value must not appear in the log
  * @param ignoredBecause why the option is accepted but has no effect; empty if it has an effect
  * @param protection present if data is less protected without this option (P10)
+ * @param compared whether the members of a cluster should have the same value
  */
 public record Option(
     String name,
@@ -24,7 +25,8 @@ public record Option(
     String help,
     boolean secret,
     String ignoredBecause,
-    Optional<Protection> protection) {
+    Optional<Protection> protection,
+    boolean compared) {
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]*");
 
   /** The type of an option's value. */
@@ -63,7 +65,7 @@ public record Option(
       String help,
       boolean secret,
       String ignoredBecause) {
-    this(name, type, defaultValue, help, secret, ignoredBecause, Optional.empty());
+    this(name, type, defaultValue, help, secret, ignoredBecause, Optional.empty(), false);
   }
 
   /** Creates an ordinary option, which is neither ignored nor secret. */
@@ -88,7 +90,7 @@ public record Option(
 
   /** Returns a copy of this option whose value is hidden in the log. */
   public Option asSecret() {
-    return new Option(name, type, defaultValue, help, true, ignoredBecause, protection);
+    return new Option(name, type, defaultValue, help, true, ignoredBecause, protection, compared);
   }
 
   /**
@@ -101,7 +103,16 @@ public record Option(
 
   /** Like {@link #protecting()}, with other names or exceptions. */
   public Option protecting(Protection rules) {
-    return new Option(name, type, defaultValue, help, secret, ignoredBecause, Optional.of(rules));
+    return new Option(
+        name, type, defaultValue, help, secret, ignoredBecause, Optional.of(rules), compared);
+  }
+
+  /**
+   * Returns a copy of this option whose value the members compare. They report a difference, but
+   * not the values. For an option that names a file, they compare the name, not the content.
+   */
+  public Option sameOnAllMembers() {
+    return new Option(name, type, defaultValue, help, secret, ignoredBecause, protection, true);
   }
 
   /**
@@ -109,7 +120,7 @@ public record Option(
    * reason} if the option is set.
    */
   public Option ignored(String reason) {
-    return new Option(name, type, defaultValue, help, secret, reason, protection);
+    return new Option(name, type, defaultValue, help, secret, reason, protection, compared);
   }
 
   /** The environment variable that sets this option. */

@@ -21,6 +21,29 @@ public final class PluginRegistry {
 
   private final List<Entry> running = new CopyOnWriteArrayList<>();
   private final List<Map.Entry<String, HealthCheck>> checks = new CopyOnWriteArrayList<>();
+  private final String release;
+  private final String distribution;
+
+  /** Creates the registry of a test, which has neither a release nor a distribution. */
+  public PluginRegistry() {
+    this("", "");
+  }
+
+  /** Creates an empty registry. */
+  public PluginRegistry(String release, String distribution) {
+    this.release = release;
+    this.distribution = distribution;
+  }
+
+  /** The name of Cairn's release, such as {@code R10}. */
+  public String release() {
+    return release;
+  }
+
+  /** The name and version of a custom distribution, as in {@code small 1.0}, or {@code cairn}. */
+  public String distribution() {
+    return distribution;
+  }
 
   /** Registers a plugin as running. */
   public void add(Entry plugin) {

@@ -93,6 +93,29 @@ final class StartMistakesTest {
   }
 
   @Test
+  void directoryKeepsItsBackendWithoutTheOption() throws Exception {
+    try (ServerProcess server =
+        ServerProcess.start(ServerProcess.Kind.CAIRN, scratch, "--backend", "lmdb")) {
+      assertThat(server.stop()).isEqualTo(SIGTERM_EXIT);
+    }
+
+    try (ServerProcess server = ServerProcess.start(ServerProcess.Kind.CAIRN, scratch)) {
+      assertThat(server.stop()).isEqualTo(SIGTERM_EXIT);
+    }
+    assertThat(scratch.resolve("member/FORMAT")).content().contains("backend lmdb");
+  }
+
+  @Test
+  void backendThatLosesDataMustBeNamedAtEachStart() throws Exception {
+    try (ServerProcess server =
+        ServerProcess.start(ServerProcess.Kind.CAIRN, scratch, "--backend", "memory")) {
+      assertThat(server.stop()).isEqualTo(SIGTERM_EXIT);
+    }
+
+    assertThat(lastWords(ServerProcess.startInVain(scratch))).contains("--backend=memory");
+  }
+
+  @Test
   void unknownBackendIsRefusedAndTheOthersNamed() throws Exception {
     var ended = ServerProcess.startInVain(scratch, "--backend", "clay");
 

@@ -6,12 +6,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.distribution.StartException;
 import io.cairn.environment.FreePorts;
+import io.cairn.spi.plugin.Extension;
+import io.cairn.spi.plugin.ExtensionPlugin;
+import io.cairn.spi.plugin.Option;
+import io.cairn.spi.plugin.Plugin;
+import io.cairn.spi.plugin.PluginContext;
+import io.cairn.spi.plugin.PluginDescriptor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
@@ -19,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two members of one cluster, of which only the first limits rates. */
+/** Two members of one cluster whose plugins differ. */
 @Tag("slow")
 final class DifferentPluginsTest {
   @TempDir Path directory;
@@ -52,6 +59,47 @@ final class DifferentPluginsTest {
     }
   }
 
+  @Test
+  void membersReportAnOptionThatDiffersWithoutItsValue() throws Exception {
+    var starting = start(0, List.of(new Compared()), "--plugin-key=quartz", "--plugin-pause=1m");
+    var second = start(1, List.of(new Compared()), "--plugin-key=basalt", "--plugin-pause=60s");
+    try (PluginServer first = starting.join()) {
+      try (PluginServer other = second.join()) {
+        awaitLog(0, "its --plugin-key has another value");
+        awaitLog(1, "its --plugin-key has another value");
+        assertThat(other.http("GET", "/console/api/member", ""))
+            .contains("--plugin-key")
+            .doesNotContain("--plugin-pause", "quartz", "basalt");
+        assertThat(first.http("GET", "/metrics", ""))
+            .contains("cairn_plugin_differences 1", "cairn_distribution{distribution=\"cairn\"} 1");
+      }
+      try (PluginServer equal =
+          start(1, List.of(new Compared()), "--plugin-key=quartz", "--plugin-pause=60s").join()) {
+        assertThat(equal.http("GET", "/metrics", "")).contains("cairn_plugin_differences 0");
+      }
+    }
+  }
+
+  private static final class Compared implements ExtensionPlugin {
+    @Override
+    public PluginDescriptor descriptor() {
+      return PluginDescriptor.of(
+          "compared", PluginDescriptor.Kind.EXTENSION, PluginDescriptor.SPI_VERSION, "has options");
+    }
+
+    @Override
+    public List<Option> options() {
+      return List.of(
+          Option.text("plugin-key", "A key.").sameOnAllMembers().asSecret(),
+          Option.of("plugin-pause", Option.Type.DURATION, "1s", "A pause.").sameOnAllMembers());
+    }
+
+    @Override
+    public Optional<Extension> create(PluginContext context) {
+      return Optional.empty();
+    }
+  }
+
   private void awaitLog(int member, String text) throws IOException, InterruptedException {
     Path home = directory.resolve("m" + member);
     try (var changes = home.getFileSystem().newWatchService()) {
@@ -64,6 +112,10 @@ final class DifferentPluginsTest {
   }
 
   private CompletableFuture<PluginServer> start(int member, String... more) {
+    return start(member, List.of(), more);
+  }
+
+  private CompletableFuture<PluginServer> start(int member, List<Plugin> plugins, String... more) {
     List<String> options = new ArrayList<>(List.of(more));
     Collections.addAll(
         options,
@@ -76,7 +128,7 @@ final class DifferentPluginsTest {
           try {
             return new PluginServer(
                 Files.createDirectories(directory.resolve("m" + member)),
-                List.of(),
+                plugins,
                 options.toArray(String[]::new));
           } catch (IOException | StartException e) {
             throw new CompletionException(e);

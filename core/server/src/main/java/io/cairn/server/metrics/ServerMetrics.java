@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.server.metrics;
 
-import io.cairn.environment.Release;
 import io.cairn.environment.ThreadLanes;
 import io.cairn.server.config.FeatureGates;
 import io.cairn.server.config.ServerConfig;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.metrics.MetricRegistry;
+import io.cairn.spi.plugin.PluginRegistry;
 import io.cairn.spi.storage.StorageEngine;
 import io.opentelemetry.api.GlobalOpenTelemetry;
 import io.opentelemetry.api.OpenTelemetry;
@@ -30,13 +30,17 @@ public final class ServerMetrics implements AutoCloseable {
   /** Registers metrics for the process and its lanes. */
   @Inject
   public ServerMetrics(
-      ServerConfig config, MetricRegistry registry, ThreadLanes lanes, TimeSource time) {
+      ServerConfig config,
+      MetricRegistry registry,
+      PluginRegistry plugins,
+      ThreadLanes lanes,
+      TimeSource time) {
     this.member = config.name();
     this.registry = registry;
     this.engines = new EngineMetrics(time);
     registry.add(new ProcessMetrics());
     registry.add(new RuntimeMetrics());
-    registry.add(new ReleaseMetrics(Release.current().name()));
+    registry.add(new ReleaseMetrics(plugins));
     registry.add(new AbsentParts());
     registry.add(new FeatureMetrics(config.get(FeatureGates.ALL)));
     registry.add(new LaneMetrics(lanes));

@@ -21,11 +21,15 @@ import io.cairn.spi.plugin.TlsPlugin;
 import io.cairn.spi.route.RoutePlugin;
 import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.transport.TransportPlugin;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.jar.Attributes;
+import java.util.jar.JarFile;
+import java.util.jar.Manifest;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -155,7 +159,23 @@ public record Installed(
     return new PluginRegistry.Entry(
         descriptor,
         source.substring(source.lastIndexOf('/') + 1),
-        Objects.requireNonNullElse(type().getPackage().getImplementationVersion(), ""));
+        Objects.requireNonNullElse(version(), ""));
+  }
+
+  private @Nullable String version() {
+    Path jar = type().getPackageName().isEmpty() ? jarOf(type()) : null;
+    if (jar == null) {
+      return type().getPackage().getImplementationVersion();
+    }
+    // Java gives the unnamed package no version.
+    try (JarFile file = new JarFile(jar.toFile())) {
+      Manifest manifest = file.getManifest();
+      return manifest == null
+          ? null
+          : manifest.getMainAttributes().getValue(Attributes.Name.IMPLEMENTATION_VERSION);
+    } catch (IOException e) {
+      throw new PluginException("cannot read the manifest of " + this, e);
+    }
   }
 
   /** Names the plugin and its jar, for messages. */

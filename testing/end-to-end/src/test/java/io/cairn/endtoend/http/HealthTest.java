@@ -42,7 +42,8 @@ final class HealthTest {
             "ok");
     assertThat(server.get("/readyz/non_learner").statusCode()).isEqualTo(200);
     assertThat(server.get("/version").body())
-        .isEqualTo("{\"etcdserver\":\"3.7.1\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\"}");
+        .startsWith("{\"etcdserver\":\"3.7.1\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\",")
+        .contains("\"release\":\"R", "\"distribution\":\"cairn\"", "\"plugin:memory\":");
   }
 
   @Test
