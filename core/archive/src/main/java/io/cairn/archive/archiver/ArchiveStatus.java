@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
  */
 @ThreadSafe
 public final class ArchiveStatus implements MetricSource, HealthCheck {
-  private static final long HEALTHY_LAG_MILLIS_MAX = TimeUnit.MINUTES.toMillis(1);
+  static final long HEALTHY_LAG_MILLIS_MAX = TimeUnit.MINUTES.toMillis(1);
   private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /** The archiver's activities, each of which can fail independently. */
@@ -32,7 +32,9 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
     DELTA,
     BASE,
     RETENTION,
-    MERGE;
+    MERGE,
+    /** A follower looks for the uploads of the leader. */
+    CHECK;
 
     String label() {
       return name().toLowerCase(Locale.ROOT);
@@ -81,6 +83,13 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
   public synchronized List<Problem> problems() {
     // Leave the object store's error out of the health report, because unauthenticated clients can
     // read the report.
+    if (!leading && failing.containsKey(Activity.CHECK)) {
+      return List.of(
+          new Problem(
+              Severity.WARNING,
+              "This member does not find the leader's uploads in the archive.",
+              "Check that all members see the same archive, and that the leader can update it."));
+    }
     if (leading && !failing.isEmpty()) {
       return List.of(
           new Problem(
@@ -177,7 +186,9 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
     }
     if (logs) {
       log.warn(
-          "cannot update the archive; requests are not affected, and the member will retry",
+          activity == Activity.CHECK
+              ? "cannot find the leader's uploads in the archive; check that --archive-url names the same bucket or shared volume on all members, and that the leader can update it"
+              : "cannot update the archive; requests are not affected, and the member will retry",
           field("activity", activity.label()),
           field("error", message));
     }
@@ -189,7 +200,7 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
       recovered = failing.remove(activity) != null;
     }
     if (recovered) {
-      log.info("the archive can be updated again", field("activity", activity.label()));
+      log.info(activity == Activity.CHECK ? "the leader's uploads arrive in the archive again" : "the archive can be updated again", field("activity", activity.label()));
     }
   }
 
@@ -209,7 +220,7 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
     sink.gauge("cairn_archive_active", "1 on the member that writes the archive, 0 on the others.")
         .add(leading ? 1 : 0);
     MetricSink.Values failed =
-        sink.counter("cairn_archive_failures_total", "Failed attempts to update the archive.");
+        sink.counter("cairn_archive_failures_total", "Failed attempts to update or check the archive.");
     for (Activity activity : Activity.values()) {
       failed.add(failures.getOrDefault(activity, 0L), "activity", activity.label());
     }

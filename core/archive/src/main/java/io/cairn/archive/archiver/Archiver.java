@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the archive while this member is the leader. The archiver starts with fresh state in each
- * term.
+ * term. On a follower, it runs an {@link UploadCheck}.
  */
 @ThreadSafe
 public final class Archiver {
@@ -41,7 +41,11 @@ public final class Archiver {
 
   // This state is accessed only on the archive lane.
   private @Nullable Term term;
+  private @Nullable UploadCheck check;
   private boolean stopped;
+
+  /** The last revision that this member has archived, until it follows another leader; else 0. */
+  private long leftRevision;
 
   /** A timeline that is expected to be empty, because it is new or its loss has been reported. */
   private long emptyId;
@@ -94,9 +98,19 @@ public final class Archiver {
     Leadership leadership = sources.context().memberStatus().leadership();
     boolean leads = leadership.self() && !stopped;
     if (term != null && (!leads || term.number != leadership.term())) {
+      leftRevision = status.head().revision();
       term.end();
       term = null;
       status.leading(false);
+    }
+    boolean follows = !stopped && !leadership.self() && leadership.leader() != 0;
+    if (check != null && !follows) {
+      check.end();
+      check = null;
+    }
+    if (check == null && follows) {
+      check = new UploadCheck(sources, options, status, baseLane, leftRevision);
+      leftRevision = 0;
     }
     if (term == null && leads) {
       status.leading(true);
@@ -153,17 +167,11 @@ public final class Archiver {
     }
 
     private void readTimeline() throws IOException {
-      long[] id = {0};
-      try (StorageView view = sources.flushed().engine().view()) {
-        view.get(
-            Tables.META,
-            List.of(Tables.ARCHIVE_TIMELINE),
-            (_, value) -> id[0] = value.asByteBuffer().getLong());
-      }
-      if (id[0] == 0 || !keyGuard.mayContinue(id[0])) {
+      ArchivePosition stored = ArchivePosition.read(sources, options);
+      if (stored.id() == 0 || !keyGuard.mayContinue(stored.id())) {
         drawTimeline();
       } else {
-        findHead(id[0]);
+        findHead(stored.id(), stored.timeline());
       }
     }
 
@@ -176,14 +184,7 @@ public final class Archiver {
           this::begin);
     }
 
-    private void findHead(long id) throws IOException {
-      long branch =
-          sources.context().consensus() instanceof SharedLogConsensus shared ? shared.branch() : 0;
-      Timeline timeline =
-          new Timeline(
-              options.store(),
-              Timeline.nameOf(sources.context().options().clusterId(), id ^ branch),
-              options.keys());
+    private void findHead(long id, Timeline timeline) throws IOException {
       ArchiveEnd end = ArchiveEnd.find(timeline, sources.state().appliedIndex());
       try {
         keyGuard.check(timeline, end.delta());

@@ -82,6 +82,8 @@ final class BaseKeeper implements Merger.Bases {
   /** The end of the newest delta that is known to be unreadable. */
   private long unreadableIndex;
 
+  private List<String> knownTimelines;
+
   BaseKeeper(
       ArchiveSources sources,
       ArchiveOptions options,
@@ -93,6 +95,7 @@ final class BaseKeeper implements Merger.Bases {
     this.sources = sources;
     this.options = options;
     this.timeline = timeline;
+    this.knownTimelines = List.of(timeline.name());
     this.status = status;
     this.lane = lane;
     this.rng = rng;
@@ -185,6 +188,7 @@ final class BaseKeeper implements Merger.Bases {
     Point head = status.head();
     List<Segment> bases = timeline.listBases();
     status.verified(timeline.verifiedMillis());
+    outliveNewTimelines(head);
     // The list is sorted by name, which puts the newest base last even if two bases have the same
     // index.
     Optional<String> reason =
@@ -209,6 +213,18 @@ final class BaseKeeper implements Merger.Bases {
           new IOException("a base is needed again right after an upload, because " + reason.get()));
     }
     worker.after(hasMoreExpired ? 0 : waitNanos, this::survey);
+  }
+
+  /**
+   * Shows that this cluster still runs after another has begun to write to the archive. If it is
+   * idle, a tool would otherwise take a drill for its successor.
+   */
+  private void outliveNewTimelines(Point head) throws IOException {
+    List<String> names = Timeline.listNames(options.store());
+    if (!knownTimelines.containsAll(names)) {
+      timeline.mark(new Timeline.Sighting(head.revision(), sources.wallMillis()));
+      knownTimelines = names;
+    }
   }
 
   /** Returns the reason why a new base must replace {@code base}, if there is one. */

@@ -85,7 +85,8 @@ final class Retention {
     long verifiedMillis = Math.min(clock.horizonMillis(), timeline.verifiedMillis());
     return deleteAll(listOrphans(begunMillis - ORPHAN_MILLIS))
         || deleteAll(listBefore(Timeline.VERIFIED, Segment.timeText(verifiedMillis)))
-        || deleteAll(listBefore(Timeline.REWINDS, Segment.indexText(index)));
+        || deleteAll(listBefore(Timeline.REWINDS, Segment.indexText(index)))
+        || deleteAll(listBefore(Timeline.SIGHTINGS, Segment.indexText(bases.get(kept).to().revision())));
   }
 
   /** Reads a base once, because the older objects are the only way around damage in it. */

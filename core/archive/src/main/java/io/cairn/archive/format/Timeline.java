@@ -32,6 +32,12 @@ public record Timeline(ObjectStore store, String name, ArchiveKeys keys) {
   /** The directory that holds a marker for each log index at which the times go backwards. */
   public static final String REWINDS = "rewinds/";
 
+  /** The directory that holds a marker for each {@link Sighting}. */
+  public static final String SIGHTINGS = "sightings/";
+
+  /** A member has seen that the cluster had {@code revision} at the time {@code millis}. */
+  public record Sighting(long revision, long millis) {}
+
   /** The search for the newest delta reads this many names before it begins to skip. */
   private static final int SCANNED_NAMES = 16_000;
 
@@ -39,6 +45,7 @@ public record Timeline(ObjectStore store, String name, ArchiveKeys keys) {
   private static final int PROBED_NAMES = 900;
 
   private static final Pattern REWIND = Pattern.compile(REWINDS + "(0\\d{18})");
+  private static final Pattern SIGHTING = Pattern.compile(SIGHTINGS + "(0\\d{18})-(\\d{13})");
   private static final Pattern NAME = Pattern.compile("[0-9a-f]{1,16}-[0-9a-f]{16}");
   private static final Pattern MARKER = Pattern.compile(VERIFIED + "(\\d{13})-\\d+");
 
@@ -221,6 +228,30 @@ public record Timeline(ObjectStore store, String name, ArchiveKeys keys) {
           return true;
         });
     return indexes;
+  }
+
+  /** Records what the deltas do not show: that the cluster is ahead of them, or is alive but idle. */
+  public void mark(Sighting seen) throws IOException {
+    store.put(
+        path(SIGHTINGS + Segment.indexText(seen.revision()) + "-" + Segment.timeText(seen.millis())),
+        Bytes.utf8("seen\n"));
+  }
+
+  /** Returns the sighting with the highest revision, and of those the latest. */
+  public Optional<Sighting> findSighting() throws IOException {
+    List<Sighting> found = new ArrayList<>();
+    list(
+        SIGHTINGS,
+        "",
+        object -> {
+          Matcher marker = SIGHTING.matcher(object);
+          if (marker.matches()) {
+            found.clear();
+            found.add(new Sighting(Long.parseLong(marker.group(1)), Long.parseLong(marker.group(2))));
+          }
+          return true;
+        });
+    return found.stream().findFirst();
   }
 
   /** Deletes an object if it exists. */

@@ -100,6 +100,13 @@ public final class ArchiveReader {
     return newestSegment().to();
   }
 
+  /** Returns the last sighting of the cluster, if that shows writes after {@link #newest}. */
+  public Optional<Timeline.Sighting> findUnarchived() throws IOException {
+    Optional<Timeline.Sighting> seen = timeline.findSighting();
+    long archived = newest().revision();
+    return seen.filter(each -> each.revision() > archived);
+  }
+
   /** Returns the highest revision of any timeline in the archive. */
   public long highestRevision() throws IOException {
     long highest = newest().revision();

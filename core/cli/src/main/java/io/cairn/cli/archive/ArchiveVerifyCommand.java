@@ -23,6 +23,7 @@ import io.cairn.spi.storage.StorageView;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import picocli.CommandLine.Model.CommandSpec;
@@ -54,7 +55,27 @@ record ArchiveVerifyCommand(BackendSource backends) implements Command {
         backends,
         terminal,
         archive -> {
-          Timeline timeline = archive.timeline();
+          // A daily job must reach the cluster's timeline even if that of a drill is damaged.
+          List<Timeline> timelines = archive.candidates();
+          List<String> failures = new ArrayList<>();
+          for (Timeline timeline : timelines) {
+            try {
+              terminal.out().print(format.apply(verify(archive, timeline, arguments)));
+            } catch (IOException | ToolException e) {
+              if (timelines.size() == 1) {
+                throw e;
+              }
+              failures.add("timeline " + timeline.name() + ": " + e.getMessage());
+            }
+          }
+          if (!failures.isEmpty()) {
+            throw new ToolException(String.join("; ", failures));
+          }
+        });
+  }
+
+  private ResultFormat.Result verify(OpenArchive archive, Timeline timeline, ParseResult arguments)
+      throws IOException, ToolException {
           ArchiveReader reader = archive.reader(timeline);
           Point point = archive.select(reader, OpenArchive.Selectors.TO).point();
           Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
@@ -80,8 +101,7 @@ record ArchiveVerifyCommand(BackendSource backends) implements Command {
                     .formatted(point.revision(), damage.getFirst()));
           }
           record(timeline, point, archive.log());
-          terminal.out().print(format.apply(result));
-        });
+    return result;
   }
 
   /**

@@ -9,6 +9,7 @@ import io.cairn.archive.format.Segment;
 import io.cairn.archive.format.Timeline;
 import io.cairn.archive.replay.ArchiveReader;
 import io.cairn.archive.replay.Catalog;
+import io.cairn.archive.replay.Lifetime;
 import io.cairn.operations.BackendSource;
 import io.cairn.operations.ProgressLine;
 import io.cairn.operations.ToolException;
@@ -16,6 +17,7 @@ import io.cairn.spi.environment.EventLog;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class OpenArchive implements AutoCloseable {
   public static final String TIMELINE = "--timeline";
   public static final String ALLOW_UNENCRYPTED = "--allow-unencrypted";
+  private static final String NEWEST = "newest";
 
   /** The names of the options that select a snapshot by time and by revision. */
   public record Selectors(String time, String revision) {
@@ -70,22 +73,31 @@ public final class OpenArchive implements AutoCloseable {
     return progress;
   }
 
-  /** Returns the timelines that match the command-line options. The list is never empty. */
+  /**
+   * Returns the timelines that match the command-line options. The list is never empty. Several
+   * timelines are the newest if their clusters have run at the same time.
+   */
   public List<Timeline> timelines() throws IOException, ToolException {
     List<String> names = Timeline.listNames(archive.store());
     if (names.isEmpty()) {
       throw new ToolException(
           "there is no archive at '" + archive.url() + "'; use the --archive-url of the server");
     }
-    String given = options.timeline();
-    String wanted = given.equals("newest") ? newestOf(names) : given;
-    if (!wanted.isEmpty() && !names.contains(wanted)) {
-      throw new ToolException("the archive has no timeline '" + wanted + "'; it has " + names);
-    }
     ArchiveKeys keys =
         options.allowsUnencrypted() ? archive.keys().withUnencrypted() : archive.keys();
-    return (wanted.isEmpty() ? names : List.of(wanted))
-        .stream().map(name -> new Timeline(archive.store(), name, keys)).toList();
+    List<Timeline> all =
+        names.stream().map(name -> new Timeline(archive.store(), name, keys)).toList();
+    String wanted = options.timeline();
+    if (wanted.equals(NEWEST) && all.size() > 1) {
+      return newestOf(all);
+    }
+    if (wanted.isEmpty() || wanted.equals(NEWEST)) {
+      return all;
+    }
+    if (!names.contains(wanted)) {
+      throw new ToolException("the archive has no timeline '" + wanted + "'; it has " + names);
+    }
+    return List.of(all.get(names.indexOf(wanted)));
   }
 
   /**
@@ -96,10 +108,17 @@ public final class OpenArchive implements AutoCloseable {
     List<Timeline> all = timelines();
     if (all.size() > 1) {
       throw new ToolException(
-          "several clusters have written to this archive; choose one of %s with --timeline ('cairnutl archive list' shows their times)"
-              .formatted(all.stream().map(Timeline::name).toList()));
+          "several clusters have written to this archive%s; choose one of %s with --timeline ('cairnutl archive list' shows their times)"
+              .formatted(
+                  options.timeline().isEmpty() ? "" : " at the same time, so none is the newest",
+                  all.stream().map(Timeline::name).toList()));
     }
     return all.getFirst();
+  }
+
+  /** Returns the only timeline, or all that may be the newest if the options ask for that one. */
+  public List<Timeline> candidates() throws IOException, ToolException {
+    return options.timeline().equals(NEWEST) ? timelines() : List.of(timeline());
   }
 
   public ArchiveReader reader(Timeline timeline) {
@@ -129,12 +148,16 @@ public final class OpenArchive implements AutoCloseable {
       Point point = reader.atTime(time.toEpochMilli(), System.currentTimeMillis());
       long endMillis = reader.newestMillis();
       if (endMillis < time.toEpochMilli()) {
+        requireWhole(reader, names);
         log.warn(
             "the archive has no change after this time; the cluster was idle, or it stopped"
                 + " archiving",
             field("time", Instant.ofEpochMilli(endMillis)));
       }
       return new Selection(point, names.time() + " " + time);
+    }
+    if (options.revision().isEmpty()) {
+      requireWhole(reader, names);
     }
     Point point =
         options.revision().isPresent()
@@ -167,28 +190,35 @@ public final class OpenArchive implements AutoCloseable {
     archive.store().close();
   }
 
-  private String newestOf(List<String> names) throws IOException {
-    String newest = names.getFirst();
-    long newestMillis = 0;
-    for (String name : names) {
-      long millis =
-          new Timeline(archive.store(), name, archive.keys())
-              .findNewest()
-              .map(Segment::millis)
-              .orElse(0L);
-      if (millis > newestMillis) {
-        newest = name;
-        newestMillis = millis;
-      }
+  private List<Timeline> newestOf(List<Timeline> all) throws IOException {
+    List<Lifetime> newest = Lifetime.listNewest(all);
+    log.warn(
+        newest.size() > 1
+            ? "several clusters have written to this archive at the same time; delete the timeline"
+                + " of a drill when it is over"
+            : "several clusters have written to this archive, and the last one is used; if that was a"
+                + " drill, name another timeline ('cairnutl archive list' shows their times)",
+        field("timelines", newest.stream().map(Lifetime::toString).toList()));
+    return newest.stream().map(Lifetime::timeline).toList();
+  }
+
+  /** Fails if the cluster is known to have had writes after the end of the archive. */
+  private static void requireWhole(ArchiveReader reader, Selectors names)
+      throws IOException, ToolException {
+    Optional<Timeline.Sighting> seen = reader.findUnarchived();
+    if (seen.isPresent()) {
+      long end = reader.newest().revision();
+      throw new ToolException(
+          ("the archive ends at revision %d, but the cluster had reached revision %d at %s. If the"
+                  + " members do not share one archive, read that of the last leader. To accept the"
+                  + " loss, use %s %d")
+              .formatted(
+                  end,
+                  seen.get().revision(),
+                  Instant.ofEpochMilli(seen.get().millis()),
+                  names.revision(),
+                  end));
     }
-    if (names.size() > 1) {
-      log.warn(
-          "several clusters have written to this archive, and the last one is used; if that was a"
-              + " drill, name another timeline ('cairnutl archive list' shows their times)",
-          field("timeline", newest),
-          field("last-written", Instant.ofEpochMilli(newestMillis)));
-    }
-    return newest;
   }
 
   private void advance(long bytes, long totalBytes) {
