@@ -158,12 +158,15 @@ final class ArchiveCommandsTest {
     return run;
   }
 
-  /** The default time limits are too short for a starved machine. */
   private Run undo(EmbeddedServer server, String... options) {
+    return ok(undoArguments(server, options));
+  }
+
+  /** The default time limits are too short for a starved machine. */
+  private static String[] undoArguments(EmbeddedServer server, String... options) {
     String common =
         "undo /app/ --dial-timeout=2m --command-timeout=2m --endpoints=" + server.clientUrl();
-    return ok(
-        Stream.concat(Stream.of(common.split(" ")), Stream.of(options)).toArray(String[]::new));
+    return Stream.concat(Stream.of(common.split(" ")), Stream.of(options)).toArray(String[]::new);
   }
 
   private String error(String... arguments) {
@@ -173,7 +176,7 @@ final class ArchiveCommandsTest {
   }
 
   @Test
-  void undoListsAndRestoresADeletionAndNamesAnotherClustersArchive() throws Exception {
+  void undoWritesTheKeysOfAnotherClusterOnlyIfItIsToldTo() throws Exception {
     try (EmbeddedServer other =
         EmbeddedServer.start(
             "--data-dir=" + directory.resolve("other"),
@@ -184,12 +187,18 @@ final class ArchiveCommandsTest {
 
       Run list = undo(other, url);
       Run state = undo(other, url, "--rev=3");
-      Run written =
-          undo(other, url, "--deleted=4", "--apply", "--record=" + directory.resolve("record"));
+      String file = directory.resolve("backup.db").toString();
+      ok("archive", "export", file, "--backend=lmdb");
+      String record = "--record=" + directory.resolve("record");
+      for (String copy : List.of(url, "--backup=" + file)) {
+        assertThat(error(undoArguments(other, copy, "--deleted=4", "--apply", record)))
+            .contains("--allow-other-cluster");
+      }
+      assertThat(other.client().list(Keys.prefix("/app/")).toMap()).isEmpty();
+      var _ = undo(other, url, "--deleted=4", "--apply", record, "--allow-other-cluster");
 
       assertThat(list.out()).contains("--deleted 4\n").doesNotContain("unknown");
-      assertThat(List.of(list, state, written))
-          .allMatch(run -> run.out().contains("another cluster"));
+      assertThat(List.of(list, state)).allMatch(run -> run.out().contains("another cluster"));
       assertThat(other.client().list(Keys.prefix("/app/")).toMap())
           .isEqualTo(Map.of("/app/a", "one"));
     }
@@ -285,6 +294,46 @@ final class ArchiveCommandsTest {
     assertThat(
             ok("archive", "get", "/app/a", "--rev=2", "--timeline=" + timeline.getFileName()).out())
         .contains("one");
+  }
+
+  @Test
+  void clustersThatRanAtTheSameTimeAreBothVerifiedAndNeitherIsTheNewest() throws Exception {
+    Path original = archive.resolve(archive.relativize(files(archive).getFirst()).getName(0));
+    Path drill = directory.resolve("drill");
+    ok("archive", "restore", "--backend=lmdb", "--data-dir=" + drill);
+    try (EmbeddedServer server = start(drill, archive)) {
+      awaitBases(archive, 2);
+      sight(original, 4);
+      server.client().put("test", "data");
+    }
+
+    Path data = directory.resolve("data");
+    assertThat(error("archive", "restore", "--timeline=newest", "--data-dir=" + data))
+        .contains("none is the newest", original.getFileName().toString());
+    assertThat(data).doesNotExist();
+    assertThat(ok("archive", "verify", "--timeline=newest", "--backend=lmdb").out())
+        .hasLineCount(2);
+    assertThat(ok("archive", "list").out()).doesNotContain("never");
+  }
+
+  @Test
+  void archiveThatIsKnownToBeBehindIsUsedOnlyAtANamedRevision() throws IOException {
+    sight(archive.resolve(archive.relativize(files(archive).getFirst()).getName(0)), 9);
+    String data = "--data-dir=" + directory.resolve("data");
+
+    assertThat(
+            List.of(
+                error("archive", "verify"),
+                error("archive", "restore", data),
+                error("archive", "restore", data, "--to-time=" + Instant.now())))
+        .allSatisfy(message -> assertThat(message).contains("revision 9", "--to-revision 4"));
+    ok("archive", "restore", data, "--backend=lmdb", "--to-revision=4");
+  }
+
+  private static void sight(Path timeline, long revision) throws IOException {
+    Files.createFile(
+        Files.createDirectories(timeline.resolve("sightings"))
+            .resolve("%019d-%d".formatted(revision, System.currentTimeMillis())));
   }
 
   @Test

@@ -187,7 +187,9 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
     if (logs) {
       log.warn(
           activity == Activity.CHECK
-              ? "cannot find the leader's uploads in the archive; check that --archive-url names the same bucket or shared volume on all members, and that the leader can update it"
+              ? "cannot find the leader's uploads in the archive; check that --archive-url names"
+                  + " the same bucket or shared volume on all members, and that the leader can"
+                  + " update it"
               : "cannot update the archive; requests are not affected, and the member will retry",
           field("activity", activity.label()),
           field("error", message));
@@ -200,7 +202,11 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
       recovered = failing.remove(activity) != null;
     }
     if (recovered) {
-      log.info(activity == Activity.CHECK ? "the leader's uploads arrive in the archive again" : "the archive can be updated again", field("activity", activity.label()));
+      log.info(
+          activity == Activity.CHECK
+              ? "the leader's uploads arrive in the archive again"
+              : "the archive can be updated again",
+          field("activity", activity.label()));
     }
   }
 
@@ -220,7 +226,8 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
     sink.gauge("cairn_archive_active", "1 on the member that writes the archive, 0 on the others.")
         .add(leading ? 1 : 0);
     MetricSink.Values failed =
-        sink.counter("cairn_archive_failures_total", "Failed attempts to update or check the archive.");
+        sink.counter(
+            "cairn_archive_failures_total", "Failed attempts to update or check the archive.");
     for (Activity activity : Activity.values()) {
       failed.add(failures.getOrDefault(activity, 0L), "activity", activity.label());
     }

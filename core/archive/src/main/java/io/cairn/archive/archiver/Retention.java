@@ -86,7 +86,8 @@ final class Retention {
     return deleteAll(listOrphans(begunMillis - ORPHAN_MILLIS))
         || deleteAll(listBefore(Timeline.VERIFIED, Segment.timeText(verifiedMillis)))
         || deleteAll(listBefore(Timeline.REWINDS, Segment.indexText(index)))
-        || deleteAll(listBefore(Timeline.SIGHTINGS, Segment.indexText(bases.get(kept).to().revision())));
+        || deleteAll(
+            listBefore(Timeline.SIGHTINGS, Segment.indexText(bases.get(kept).to().revision())));
   }
 
   /** Reads a base once, because the older objects are the only way around damage in it. */

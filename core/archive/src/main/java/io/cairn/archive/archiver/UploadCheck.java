@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
  * do not if each machine has its own directory, or if the leader cannot upload.
  *
  * <p>An archive that has fallen behind looks whole. So the member marks it with a revision that the
- * cluster has reached, and the tools refuse to take its end for the newest state. A marker loses its
- * effect when that revision is archived. A former leader therefore need not wait, and marks the
+ * cluster has reached, and the tools refuse to take its end for the newest state. A marker loses
+ * its effect when that revision is archived. A former leader therefore need not wait, and marks the
  * first revision that it leaves to its successor.
  */
 @OnLane("archive-base")
@@ -30,7 +30,11 @@ final class UploadCheck {
   private long leftRevision;
 
   UploadCheck(
-      ArchiveSources sources, ArchiveOptions options, ArchiveStatus status, Lane lane, long leftRevision) {
+      ArchiveSources sources,
+      ArchiveOptions options,
+      ArchiveStatus status,
+      Lane lane,
+      long leftRevision) {
     this.sources = sources;
     this.options = options;
     this.worker = new Worker(sources, lane, status, ArchiveStatus.Activity.CHECK);

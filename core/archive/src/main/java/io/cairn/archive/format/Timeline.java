@@ -230,10 +230,13 @@ public record Timeline(ObjectStore store, String name, ArchiveKeys keys) {
     return indexes;
   }
 
-  /** Records what the deltas do not show: that the cluster is ahead of them, or is alive but idle. */
+  /**
+   * Records what the deltas do not show: that the cluster is ahead of them, or is alive but idle.
+   */
   public void mark(Sighting seen) throws IOException {
     store.put(
-        path(SIGHTINGS + Segment.indexText(seen.revision()) + "-" + Segment.timeText(seen.millis())),
+        path(
+            SIGHTINGS + Segment.indexText(seen.revision()) + "-" + Segment.timeText(seen.millis())),
         Bytes.utf8("seen\n"));
   }
 
@@ -247,7 +250,8 @@ public record Timeline(ObjectStore store, String name, ArchiveKeys keys) {
           Matcher marker = SIGHTING.matcher(object);
           if (marker.matches()) {
             found.clear();
-            found.add(new Sighting(Long.parseLong(marker.group(1)), Long.parseLong(marker.group(2))));
+            found.add(
+                new Sighting(Long.parseLong(marker.group(1)), Long.parseLong(marker.group(2))));
           }
           return true;
         });

@@ -45,6 +45,7 @@ public record Lifetime(Timeline timeline, long firstMillis, long lastMillis) {
   @Override
   public String toString() {
     return "%s (from %s to %s)"
-        .formatted(timeline.name(), Instant.ofEpochMilli(firstMillis), Instant.ofEpochMilli(lastMillis));
+        .formatted(
+            timeline.name(), Instant.ofEpochMilli(firstMillis), Instant.ofEpochMilli(lastMillis));
   }
 }

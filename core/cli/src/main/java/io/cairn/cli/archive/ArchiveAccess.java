@@ -23,7 +23,6 @@ import io.cairn.spi.storage.StorageView;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.List;
-import java.util.function.Consumer;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
@@ -45,6 +44,12 @@ public final class ArchiveAccess {
 
   private ArchiveAccess() {}
 
+  /** Accepts or refuses the ID of the archive's cluster, in hexadecimal. */
+  @FunctionalInterface
+  public interface OwnerCheck {
+    void check(String clusterId) throws ToolException;
+  }
+
   /** Reads the records of a state, and returns its revision. */
   @FunctionalInterface
   public interface StateWork {
@@ -65,7 +70,7 @@ public final class ArchiveAccess {
       ParseResult arguments,
       BackendSource source,
       Terminal terminal,
-      Consumer<String> owner,
+      OwnerCheck owner,
       StateWork work)
       throws ToolException {
     return query(
@@ -84,15 +89,12 @@ public final class ArchiveAccess {
         });
   }
 
-  /**
-   * Runs {@link ArchiveReader#history}. {@code owner} receives the ID of the archive's cluster, in
-   * hexadecimal.
-   */
+  /** Runs {@link ArchiveReader#history}. */
   public static long readHistory(
       ParseResult arguments,
       BackendSource source,
       Terminal terminal,
-      Consumer<String> owner,
+      OwnerCheck owner,
       HistoryWork work)
       throws ToolException {
     return query(
@@ -130,8 +132,8 @@ public final class ArchiveAccess {
             SharedOptions.text(
                 OpenArchive.TIMELINE,
                 "ID",
-                "The timeline, if the archive has several; 'newest' is the one that was written"
-                    + " last."))
+                "The timeline, if the archive has several; 'newest' is the one that began after"
+                    + " the others had ended."))
         .addOption(SharedOptions.pluginsDir());
     for (String argument : arguments) {
       String option = argument.split("=", 2)[0];
@@ -202,10 +204,10 @@ public final class ArchiveAccess {
     }
   }
 
-  private static ArchiveReader readerFor(OpenArchive archive, Consumer<String> owner)
+  private static ArchiveReader readerFor(OpenArchive archive, OwnerCheck owner)
       throws IOException, ToolException {
     Timeline timeline = archive.timeline();
-    owner.accept(timeline.name().substring(0, timeline.name().indexOf('-')));
+    owner.check(timeline.name().substring(0, timeline.name().indexOf('-')));
     return archive.reader(timeline);
   }
 }

@@ -76,31 +76,29 @@ record ArchiveVerifyCommand(BackendSource backends) implements Command {
 
   private ResultFormat.Result verify(OpenArchive archive, Timeline timeline, ParseResult arguments)
       throws IOException, ToolException {
-          ArchiveReader reader = archive.reader(timeline);
-          Point point = archive.select(reader, OpenArchive.Selectors.TO).point();
-          Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
-          boolean all = arguments.matchedOptionValue(ALL, false);
-          archive.progress().plan(all ? 4 : 3);
-          ResultFormat.Result result;
-          try (ScratchEngine scratch =
-                  new ScratchEngine(arguments, backends, temporary, archive.log());
-              ArchivedState state = archive.step("checking", () -> reader.open(point));
-              StorageView view = ArchiveAccess.restore(archive, state, scratch)) {
-            result = result(state, state.hashKv(view));
-          }
-          List<String> damage =
-              all
-                  ? archive.step(
-                      "checking all objects",
-                      () -> reader.checkAllObjects(archive.catalog(timeline)))
-                  : reader.damage();
-          if (!damage.isEmpty()) {
-            archive.reportDamage(reader);
-            throw new ToolException(
-                "revision %d can be restored, but the archive is damaged: %s"
-                    .formatted(point.revision(), damage.getFirst()));
-          }
-          record(timeline, point, archive.log());
+    ArchiveReader reader = archive.reader(timeline);
+    Point point = archive.select(reader, OpenArchive.Selectors.TO).point();
+    Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+    boolean all = arguments.matchedOptionValue(ALL, false);
+    archive.progress().plan(all ? 4 : 3);
+    ResultFormat.Result result;
+    try (ScratchEngine scratch = new ScratchEngine(arguments, backends, temporary, archive.log());
+        ArchivedState state = archive.step("checking", () -> reader.open(point));
+        StorageView view = ArchiveAccess.restore(archive, state, scratch)) {
+      result = result(state, state.hashKv(view));
+    }
+    List<String> damage =
+        all
+            ? archive.step(
+                "checking all objects", () -> reader.checkAllObjects(archive.catalog(timeline)))
+            : reader.damage();
+    if (!damage.isEmpty()) {
+      archive.reportDamage(reader);
+      throw new ToolException(
+          "revision %d can be restored, but the archive is damaged: %s"
+              .formatted(point.revision(), damage.getFirst()));
+    }
+    record(timeline, point, archive.log());
     return result;
   }
 

@@ -4,6 +4,9 @@ package io.cairn.cli.incident;
 import io.cairn.archive.replay.HistoryVisitor;
 import io.cairn.cli.archive.ArchiveAccess;
 import io.cairn.cli.command.Terminal;
+import io.cairn.kernel.backup.BucketEntries;
+import io.cairn.kernel.backup.DatabaseReader;
+import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.operations.BackendSource;
 import io.cairn.operations.ToolException;
@@ -13,7 +16,9 @@ import io.cairn.operations.undo.SavedKeys;
 import io.cairn.operations.undo.Selection;
 import io.cairn.restore.RestoreSource;
 import io.cairn.spi.store.KeyValue;
+import io.cairn.spi.store.Member;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Consumer;
 import picocli.CommandLine.ParseResult;
 
@@ -22,6 +27,22 @@ final class Copies {
   private Copies() {}
 
   record OfBackup(String file, Selection keys) implements History {
+    /** Whether the backup lists one of these members. It has no other sign of its cluster. */
+    boolean namesAnyOf(List<Member> members) throws ToolException {
+      List<String> ids = members.stream().map(member -> MemberIds.text(member.id())).toList();
+      try (BackupFile opened = BackupFile.open(file)) {
+        BucketEntries listed = DatabaseReader.open(opened).entries("members");
+        while (listed.next()) {
+          if (ids.contains(listed.key().toUtf8())) {
+            return true;
+          }
+        }
+        return false;
+      } catch (IOException e) {
+        throw new ToolException("cannot read '" + file + "': " + e.getMessage(), e);
+      }
+    }
+
     @Override
     public String adviceBeyondEnd() {
       return "; to go back to the state of this backup, leave out --deleted";
@@ -52,7 +73,7 @@ final class Copies {
       ParseResult arguments,
       BackendSource backends,
       Terminal terminal,
-      Consumer<String> owner,
+      ArchiveAccess.OwnerCheck owner,
       Selection keys)
       implements History {
     @Override

@@ -8,6 +8,7 @@ import static io.cairn.cli.incident.UndoOptions.BACKUP;
 import static io.cairn.cli.incident.UndoOptions.DELETED;
 import static io.cairn.cli.incident.UndoOptions.LIMIT;
 import static io.cairn.cli.incident.UndoOptions.LIMIT_DEFAULT;
+import static io.cairn.cli.incident.UndoOptions.OTHER_CLUSTER;
 import static io.cairn.cli.incident.UndoOptions.RECORD;
 import static io.cairn.cli.incident.UndoOptions.REV;
 import static io.cairn.cli.incident.UndoOptions.REVERSE;
@@ -25,6 +26,7 @@ import io.cairn.environment.Printable;
 import io.cairn.kernel.inspection.Changes;
 import io.cairn.kernel.inspection.RevisionClock;
 import io.cairn.operations.BackendSource;
+import io.cairn.operations.Responses;
 import io.cairn.operations.ToolException;
 import io.cairn.operations.inspection.Question;
 import io.cairn.operations.restore.TimeArgument;
@@ -42,6 +44,7 @@ import io.cairn.operations.undo.Span;
 import io.cairn.operations.undo.SurroundingsReader;
 import io.cairn.operations.undo.Tallies;
 import io.cairn.operations.undo.Undo;
+import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.Reason;
 import java.io.UncheckedIOException;
@@ -95,7 +98,9 @@ public record UndoCommand(BackendSource backends) implements Command {
       var cluster = new ClientHistory(client, keys);
       History source = cluster;
       if (options.has(BACKUP)) {
-        source = new Copies.OfBackup(options.text(BACKUP), keys);
+        var backup = new Copies.OfBackup(options.text(BACKUP), keys);
+        checkOwner(backup, client, report);
+        source = backup;
       } else if (options.has(ARCHIVE)) {
         String id = Long.toHexString(cluster.header().clusterId());
         source =
@@ -124,13 +129,38 @@ public record UndoCommand(BackendSource backends) implements Command {
     }
   }
 
-  /** Another cluster's archive is not refused, because a restored cluster has a new ID. */
-  private static void checkOwner(String owner, String clusterId, UndoReport report) {
+  private static void checkOwner(String owner, String clusterId, UndoReport report)
+      throws ToolException {
     if (!owner.equals(clusterId)) {
-      report.warn(
+      reportOtherCluster(
           "the archive belongs to another cluster, %s, and this one is %s; check --archive-url and --endpoints"
-              .formatted(Printable.of(owner), clusterId));
+              .formatted(Printable.of(owner), clusterId),
+          report);
     }
+  }
+
+  private static void checkOwner(Copies.OfBackup backup, CairnClient client, UndoReport report)
+      throws ToolException {
+    var members = Responses.await(client.store().cluster().list(Caller.LOCAL, false)).members();
+    if (!backup.namesAnyOf(members)) {
+      reportOtherCluster(
+          "the backup names none of this cluster's members, so it may belong to another cluster;"
+              + " check --backup and --endpoints",
+          report);
+    }
+  }
+
+  /** The copy may hold the secrets of production. But a restored cluster is another one too. */
+  private static void reportOtherCluster(String finding, UndoReport report) throws ToolException {
+    UndoOptions options = report.options();
+    if (options.isSet(OTHER_CLUSTER)) {
+      return;
+    }
+    String problem = finding + ". To write its keys into this cluster, add " + OTHER_CLUSTER;
+    if (options.isSet(APPLY)) {
+      throw new ToolException(problem);
+    }
+    report.warn(problem);
   }
 
   private static void list(

@@ -34,6 +34,7 @@ record UndoOptions(ParseResult arguments) {
   static final String NAMESPACE = "--namespace";
   static final String LIST = "--list";
   static final String RECORD = "--record";
+  static final String OTHER_CLUSTER = "--allow-other-cluster";
   static final int LIMIT_DEFAULT = 10;
 
   static CommandSpec addTo(CommandSpec undo) {
@@ -79,6 +80,11 @@ record UndoOptions(ParseResult arguments) {
                 "FILE|REVISIONS",
                 "Take back the undo that had the same options and wrote this record or these"
                     + " revisions."))
+        .addOption(
+            SharedOptions.toggle(
+                OTHER_CLUSTER,
+                "Write keys from the archive or backup of another cluster, such as the one from"
+                    + " which this was restored."))
         .addOption(SharedOptions.toggle(APPLY, "Write, instead of showing a preview."))
         .addOption(
             SharedOptions.text(

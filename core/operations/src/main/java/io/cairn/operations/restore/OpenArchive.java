@@ -5,7 +5,6 @@ import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.archive.format.ArchiveKeys;
 import io.cairn.archive.format.Point;
-import io.cairn.archive.format.Segment;
 import io.cairn.archive.format.Timeline;
 import io.cairn.archive.replay.ArchiveReader;
 import io.cairn.archive.replay.Catalog;
@@ -196,8 +195,8 @@ public final class OpenArchive implements AutoCloseable {
         newest.size() > 1
             ? "several clusters have written to this archive at the same time; delete the timeline"
                 + " of a drill when it is over"
-            : "several clusters have written to this archive, and the last one is used; if that was a"
-                + " drill, name another timeline ('cairnutl archive list' shows their times)",
+            : "several clusters have written to this archive, and the last one is used; if that was"
+                + " a drill, name another timeline ('cairnutl archive list' shows their times)",
         field("timelines", newest.stream().map(Lifetime::toString).toList()));
     return newest.stream().map(Lifetime::timeline).toList();
   }
