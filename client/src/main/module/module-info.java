@@ -8,6 +8,7 @@ module io.cairn.client {
   requires jdk.unsupported;
 
   exports io.cairn.client;
+  exports io.cairn.client.recipes;
 
   uses io.cairn.shaded.io.grpc.LoadBalancerProvider;
   uses io.cairn.shaded.io.grpc.NameResolverProvider;

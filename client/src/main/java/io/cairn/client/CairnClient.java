@@ -6,6 +6,7 @@ import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.CompactRequest;
 import io.cairn.spi.store.DeleteRequest;
+import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.StoreService;
 import java.time.Duration;
 import java.util.List;
@@ -74,12 +75,17 @@ public final class CairnClient implements AutoCloseable {
 
   /** Lists {@code keys} at the current revision. */
   public Listing list(Keys keys) {
-    return new Listing(session, keys, 0);
+    return list(Query.of(keys));
   }
 
   /** Lists {@code keys} as they were at {@code revision}, which must not have been compacted. */
   public Listing list(Keys keys, long revision) {
-    return new Listing(session, keys, requirePositive(revision));
+    return list(Query.of(keys).at(revision));
+  }
+
+  /** Lists keys with a limit, in another order, or without their values. */
+  public Listing list(Query query) {
+    return new Listing(session, query);
   }
 
   /** Counts {@code keys} without reading their values. */
@@ -130,8 +136,9 @@ public final class CairnClient implements AutoCloseable {
   }
 
   private long put(Op.Put put) {
+    PutRequest request = session.namespace().qualify(put.request());
     return session
-        .write(() -> "put " + put.keys(), store -> store.kv().put(Caller.LOCAL, put.request()))
+        .write(() -> "put " + put.keys(), store -> store.kv().put(Caller.LOCAL, request))
         .header()
         .revision();
   }
@@ -143,7 +150,7 @@ public final class CairnClient implements AutoCloseable {
 
   /** Deletes {@code keys} atomically, and returns how many existed. */
   public long delete(Keys keys) {
-    DeleteRequest request = new DeleteRequest(keys.range(), false);
+    DeleteRequest request = session.namespace().qualify(new DeleteRequest(keys.range(), false));
     return session
         .write(() -> "delete " + keys, store -> store.kv().delete(Caller.LOCAL, request))
         .deleted();
@@ -226,6 +233,15 @@ public final class CairnClient implements AutoCloseable {
         Watch.Subscriber.of(listener));
   }
 
+  /**
+   * Waits until {@code key} is deleted, even if it is created again at once. Returns true
+   * immediately if the key is missing, and false if {@code timeout} passes first. The wait
+   * continues through outages and compactions.
+   */
+  public boolean awaitDeletion(String key, Duration timeout) {
+    return KeyMonitor.awaitDeletion(session, Keys.key(key), timeout);
+  }
+
   /** Loads {@code keys} into memory, and keeps that copy current until it is closed. */
   public Mirror mirror(Keys keys) {
     return mirror(keys, ignored -> {});
@@ -288,7 +304,7 @@ public final class CairnClient implements AutoCloseable {
    * @param ttl how long the lock stays held after this process has died
    */
   public Lock lock(String name, Duration ttl) {
-    return Contender.forLock(session, name, ttl).acquire();
+    return contender(name).withTtl(ttl).acquire();
   }
 
   /** Tries to acquire a lock with the {@linkplain #DEFAULT_TTL default TTL}. */
@@ -303,12 +319,26 @@ public final class CairnClient implements AutoCloseable {
    * @param ttl how long the lock stays held after this process has died
    */
   public Optional<Lock> tryLock(String name, Duration timeout, Duration ttl) {
-    return Contender.forLock(session, name, ttl).tryAcquire(timeout);
+    return contender(name).withTtl(ttl).tryAcquire(timeout);
+  }
+
+  /** Returns a contender for the lock with that name, whose rules a recipe can change. */
+  public Contender contender(String name) {
+    return Contender.of(session, "acquire the lock", name, Bytes.EMPTY);
   }
 
   /** Returns the election with that name. An election does not have to be created first. */
   public Election election(String name) {
     return new Election(session, name);
+  }
+
+  /**
+   * Returns a client that sees only the keys that begin with {@code prefix}, and sees them without
+   * it. It shares this client's connection and threads. Closing it closes only what was opened
+   * through it. {@link #compact} and {@link #store} still concern the whole store.
+   */
+  public CairnClient namespace(String prefix) {
+    return new CairnClient(new Session(session, Utf8.encode(prefix)));
   }
 
   /** Returns a view of this client whose methods return futures. */
@@ -339,7 +369,7 @@ public final class CairnClient implements AutoCloseable {
     session.close();
   }
 
-  private static long requirePositive(long revision) {
+  static long requirePositive(long revision) {
     if (revision <= 0) {
       throw new IllegalArgumentException("a revision must be positive, but is " + revision);
     }

@@ -36,9 +36,9 @@ public final class Change {
   }
 
   /** Decodes an event that is encoded in {@link EventFormat}. */
-  static Change decode(boolean isDeletion, Bytes kv, Bytes previousKv) {
-    Entry entry = Entry.decode(kv);
-    Entry previous = previousKv.isEmpty() ? null : Entry.decode(previousKv);
+  static Change decode(Namespace namespace, boolean isDeletion, Bytes kv, Bytes previousKv) {
+    Entry entry = namespace.decode(kv);
+    Entry previous = previousKv.isEmpty() ? null : namespace.decode(previousKv);
     return isDeletion
         ? deletion(entry.rawKey(), entry.modRevision(), previous)
         : put(entry, previous);

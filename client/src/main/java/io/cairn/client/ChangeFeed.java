@@ -160,7 +160,7 @@ final class ChangeFeed {
     if (open == null) {
       open = service.open(Caller.LOCAL, wake);
       stream = open;
-      KeyRange range = keys.range();
+      KeyRange range = session.namespace().qualify(keys.range());
       // Starting one revision earlier turns an omitted deletion into an error.
       long start = session.omitsDeletions() && nextRevision > 1 ? nextRevision - 1 : nextRevision;
       // Progress notifications advance the position while the keys do not change. It might
@@ -237,7 +237,7 @@ final class ChangeFeed {
       EventFormat.forEach(
           run,
           (deletion, kv, previous) -> {
-            Change change = Change.decode(deletion, kv, previous);
+            Change change = Change.decode(session.namespace(), deletion, kv, previous);
             if (change.revision() >= nextRevision) {
               changes.add(change);
             }
@@ -273,8 +273,7 @@ final class ChangeFeed {
   }
 
   private void checkHistory() {
-    historyCheck =
-        session.send(store -> store.kv().range(Caller.LOCAL, Session.revisionRequest(keys)));
+    historyCheck = session.send(store -> session.range(Session.revisionRequest(keys)));
     var unused = historyCheck.whenComplete((result, thrown) -> wake.run());
   }
 

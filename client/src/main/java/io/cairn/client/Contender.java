@@ -2,7 +2,6 @@
 package io.cairn.client;
 
 import io.cairn.spi.store.Bytes;
-import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.RangeRequest.SortOrder;
 import io.cairn.spi.store.RangeRequest.SortTarget;
@@ -14,36 +13,80 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Acquires a lock or a leadership on the calling thread, by the protocol of etcd's clients. Each
- * contender creates a key below the name, and waits until all older keys are gone.
+ * The protocol of which locks, elections, semaphores and work queues are made. Use it to write a
+ * recipe of your own. Immutable, so it can acquire any number of times.
  *
- * <p>Every step can be repeated, so a contender keeps its place for as long as its lease lives. The
- * next attempt has a new lease, and therefore a new key. A late request cannot affect it.
+ * <p>Each contender creates a leased key below the name, and waits until all older keys are gone,
+ * as etcd's clients do. It watches only the newest of them, so a release wakes only the next
+ * contender.
+ *
+ * <p>A contender keeps its place through outages, for as long as its lease lives. The next attempt
+ * has a new lease, and therefore a new key. A late request cannot affect it.
  */
-final class Contender {
+public final class Contender {
   private final Session session;
   private final String action;
   private final String prefix;
   private final Bytes value;
   private final Duration ttl;
+  private final Keys obstacles;
+  private final Runnable onQueued;
+  private final @Nullable Claiming claiming;
 
-  private Contender(Session session, String action, String name, Bytes value, Duration ttl) {
+  /** Looks for something to claim, such as a permit or an item. */
+  @FunctionalInterface
+  public interface Finder {
+    /**
+     * Reads the store, and returns what is free. It is called again after a conflict.
+     *
+     * @param id a name that no other contender has
+     */
+    Optional<Vacancy> find(String id);
+  }
+
+  /**
+   * A key that the contender may create and hold, if the key is absent and the condition is true.
+   * The condition must cover what the finder has read, because others may claim concurrently.
+   */
+  public record Vacancy(Key key, Condition condition) {}
+
+  private record Claiming(Finder finder, List<Keys> watched) {}
+
+  private Contender(
+      Session session,
+      String action,
+      String prefix,
+      Bytes value,
+      Duration ttl,
+      Keys obstacles,
+      Runnable onQueued,
+      @Nullable Claiming claiming) {
     this.session = session;
-    this.action = action + " '" + Utf8.encode(name) + "'";
-    this.prefix = prefixOf(name);
+    this.action = action;
+    this.prefix = prefix;
     this.value = value;
     this.ttl = ttl;
+    this.obstacles = obstacles;
+    this.onQueued = onQueued;
+    this.claiming = claiming;
   }
 
-  static Contender forLock(Session session, String name, Duration ttl) {
-    return new Contender(session, "acquire the lock", name, Bytes.EMPTY, ttl);
-  }
-
-  static Contender forElection(Session session, String name, Bytes value, Duration ttl) {
-    return new Contender(session, "campaign in the election", name, value, ttl);
+  /** Creates a contender whose errors say that it cannot {@code verb} the name. */
+  static Contender of(Session session, String verb, String name, Bytes value) {
+    String prefix = prefixOf(name);
+    return new Contender(
+        session,
+        verb + " '" + Utf8.encode(name) + "'",
+        prefix,
+        value,
+        CairnClient.DEFAULT_TTL,
+        Keys.prefix(prefix),
+        () -> {},
+        null);
   }
 
   /**
@@ -57,12 +100,40 @@ final class Contender {
     return name + "/";
   }
 
-  Lock acquire() {
+  /** Sets how long the contender's key stays after this process has died. */
+  public Contender withTtl(Duration ttl) {
+    Lease.requireValid(ttl);
+    return new Contender(session, action, prefix, value, ttl, obstacles, onQueued, claiming);
+  }
+
+  /** Waits for the older ones among {@code keys}, instead of those below the name. */
+  public Contender after(Keys keys) {
+    return new Contender(session, action, prefix, value, ttl, keys, onQueued, claiming);
+  }
+
+  /** Calls {@code listener} on the acquiring thread, whenever the contender has taken a place. */
+  public Contender whenQueued(Runnable listener) {
+    return new Contender(session, action, prefix, value, ttl, obstacles, listener, claiming);
+  }
+
+  /**
+   * Makes the first contender exchange its place for a vacancy, whose key is then the lock. While
+   * there is none, it waits for a change of {@code watched}. A contender whose timeout has passed
+   * takes a vacancy even if it is not the first.
+   */
+  public Contender claiming(Finder finder, Keys... watched) {
+    var wanted = new Claiming(finder, List.of(watched));
+    return new Contender(session, action, prefix, value, ttl, obstacles, onQueued, wanted);
+  }
+
+  /** Waits for the lock. The wait continues through leader changes and outages. */
+  public Lock acquire() {
     return tryAcquire(Duration.ofNanos(Long.MAX_VALUE)).orElseThrow();
   }
 
-  Optional<Lock> tryAcquire(Duration timeout) {
-    long deadlineNanos = System.nanoTime() + Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
+  /** Waits at most {@code timeout} for others. A free lock is acquired even with zero. */
+  public Optional<Lock> tryAcquire(Duration timeout) {
+    long deadlineNanos = Session.deadline(timeout);
     Lease lease = null;
     Optional<Lock> lock = Optional.empty();
     try {
@@ -97,17 +168,16 @@ final class Contender {
   private Optional<Lock> awaitTurn(Lease lease, long deadlineNanos) {
     Key own = Keys.key(prefix + Long.toHexString(lease.id()));
     long revision = enter(own, lease);
+    onQueued.run();
     RangeResult ahead = findPredecessor(revision);
-    while (!ahead.kvs().isEmpty()) {
-      if (deadlineNanos - System.nanoTime() <= 0 || !awaitDeparture(ahead, lease, deadlineNanos)) {
-        return Optional.empty();
-      }
+    while (!ahead.kvs().isEmpty() && awaitDeparture(ahead, lease, deadlineNanos)) {
       requireAlive(lease);
       ahead = findPredecessor(revision);
     }
-    KeyMonitor.guard(session, lease, own, entry -> entry.createRevision() == revision);
-    requireAlive(lease);
-    return Optional.of(new Lock(lease, own, revision));
+    if (claiming != null) {
+      return awaitVacancy(claiming, lease, own, ahead.header().revision(), deadlineNanos);
+    }
+    return ahead.kvs().isEmpty() ? Optional.of(hold(lease, own, revision)) : Optional.empty();
   }
 
   /** Returns the revision at which this request, or an earlier one, has created the key. */
@@ -118,16 +188,16 @@ final class Contender {
             List.of(new Op.Put(own, value, lease.id()).operation()),
             List.of(RangeRequest.of(own.range())));
     // The caller never sees an unknown outcome, because the revocation of the lease undoes this.
-    TxnResult result = session.read(() -> action, store -> store.kv().txn(Caller.LOCAL, entry));
+    TxnResult result = session.read(() -> action, store -> session.txn(entry));
     return result.results().getFirst() instanceof RangeResult found
-        ? Entry.decode(found.kvs().getFirst()).createRevision()
+        ? session.decode(found.kvs().getFirst()).createRevision()
         : result.header().revision();
   }
 
   private RangeResult findPredecessor(long revision) {
     var newestOlder =
         new RangeRequest(
-            Keys.prefix(prefix).range(),
+            obstacles.range(),
             1,
             0,
             SortOrder.DESCEND,
@@ -139,21 +209,89 @@ final class Contender {
             0,
             0,
             revision - 1);
-    return session.read(() -> action, store -> store.kv().range(Caller.LOCAL, newestOlder));
+    return session.read(() -> action, store -> session.range(newestOlder));
   }
 
   private boolean awaitDeparture(RangeResult ahead, Lease lease, long deadlineNanos) {
-    Entry predecessor = Entry.decode(ahead.kvs().getFirst());
-    try (KeyMonitor monitor =
-        KeyMonitor.start(
-            session,
-            new Key(predecessor.rawKey()),
-            ahead.header().revision(),
-            entry -> entry.createRevision() == predecessor.createRevision())) {
+    Entry predecessor = session.decode(ahead.kvs().getFirst());
+    return deadlineNanos - System.nanoTime() > 0
+        && await(
+            List.of(KeyMonitor.ofDeletion(session, predecessor, ahead.header().revision())),
+            lease,
+            deadlineNanos);
+  }
+
+  /** The finder reads at {@code revision} or later, so a watch from there misses no vacancy. */
+  private Optional<Lock> awaitVacancy(
+      Claiming wanted, Lease lease, Key own, long revision, long deadlineNanos) {
+    int conflicts = 0;
+    for (long seen = revision; ; seen = session.revision(own)) {
+      requireAlive(lease);
+      Optional<Vacancy> vacancy;
+      try {
+        vacancy = wanted.finder().find(Long.toHexString(lease.id()));
+      } catch (CairnException e) {
+        if (!(e.reason() instanceof Reason.Compacted)) {
+          throw e;
+        }
+        Session.pause(conflicts++, () -> action);
+        continue;
+      }
+      if (vacancy.isPresent()) {
+        Optional<Lock> lock = claim(vacancy.get(), lease, own);
+        if (lock.isPresent()) {
+          return lock;
+        }
+        Session.pause(conflicts++, () -> action);
+      } else if (!awaitChange(wanted.watched(), seen, lease, deadlineNanos)) {
+        return Optional.empty();
+      }
+    }
+  }
+
+  private boolean awaitChange(List<Keys> watched, long revision, Lease lease, long deadlineNanos) {
+    return deadlineNanos - System.nanoTime() > 0
+        && await(
+            watched.stream().map(keys -> KeyMonitor.ofChange(session, keys, revision)).toList(),
+            lease,
+            deadlineNanos);
+  }
+
+  private Optional<Lock> claim(Vacancy vacancy, Lease lease, Key own) {
+    Key key = vacancy.key();
+    var exchange =
+        new TxnRequest(
+            List.of(key.isAbsent().compare(), vacancy.condition().compare()),
+            List.of(new Op.Put(key, value, lease.id()).operation(), Op.delete(own).operation()),
+            List.of());
+    try {
+      TxnResult result = session.await(() -> action, false, store -> session.txn(exchange));
+      return result.succeeded()
+          ? Optional.of(hold(lease, key, result.header().revision()))
+          : Optional.empty();
+    } catch (CairnException e) {
+      // The claim may exist, or may still arrive. The revocation undoes it in both cases.
+      lease.close();
+      throw e;
+    }
+  }
+
+  private Lock hold(Lease lease, Key key, long revision) {
+    KeyMonitor.guard(session, lease, key, entry -> entry.createRevision() == revision);
+    requireAlive(lease);
+    return new Lock(session, lease, key, revision);
+  }
+
+  /** Waits until a monitor fires or the lease ends, and closes the monitors. */
+  private boolean await(List<KeyMonitor> monitors, Lease lease, long deadlineNanos) {
+    var events = Stream.concat(monitors.stream().map(KeyMonitor::gone), Stream.of(lease.end()));
+    try {
       return Session.awaitEvent(
-          CompletableFuture.anyOf(monitor.gone(), lease.end()),
+          CompletableFuture.anyOf(events.toArray(CompletableFuture<?>[]::new)),
           deadlineNanos - System.nanoTime(),
           action);
+    } finally {
+      monitors.forEach(KeyMonitor::close);
     }
   }
 

@@ -39,13 +39,18 @@ public final class Election {
    * @param ttl how long it takes for the leadership to expire if this process dies
    */
   public Leadership campaign(String value, Duration ttl) {
-    return new Leadership(
-        session, Contender.forElection(session, name, Utf8.encode(value), ttl).acquire());
+    return campaign(value, ttl, () -> {});
+  }
+
+  /** Campaigns, and calls {@code onQueued} whenever the candidate has taken a place. */
+  public Leadership campaign(String value, Duration ttl, Runnable onQueued) {
+    var candidate = Contender.of(session, "campaign in the election", name, Utf8.encode(value));
+    return new Leadership(session, candidate.withTtl(ttl).whenQueued(onQueued).acquire());
   }
 
   /** Reads the value of the current leader, if there is one. */
   public Optional<String> leader() {
-    return oldest(new Listing(session, candidates, 0)).map(Entry::value);
+    return oldest(new Listing(session, Query.of(candidates))).map(Entry::value);
   }
 
   /**

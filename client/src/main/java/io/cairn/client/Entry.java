@@ -3,23 +3,14 @@ package io.cairn.client;
 
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyValue;
-import io.cairn.spi.store.KeyValueFormat;
 import org.jspecify.annotations.Nullable;
 
 /** A key with its value, as it was at one revision. Immutable. */
 public final class Entry {
   private final KeyValue kv;
 
-  private Entry(KeyValue kv) {
+  Entry(KeyValue kv) {
     this.kv = kv;
-  }
-
-  /**
-   * Decodes an entry from a copy of the record. A slice would keep the store's large backing array
-   * in memory.
-   */
-  static Entry decode(Bytes encoded) {
-    return new Entry(KeyValueFormat.decode(encoded.compact()));
   }
 
   /** The key as text. Bytes that are not valid UTF-8 become the replacement character. */

@@ -3,36 +3,90 @@ package io.cairn.client;
 
 import io.cairn.client.ChangeFeed.Batch;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.store.Caller;
+import io.cairn.spi.internal.RangeRequests;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.RangeResult;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * Notices when a key is deleted or taken over. It runs on the timer thread, so no listener can
- * delay it.
+ * Notices when a key is deleted or taken over, or when a range changes. It runs on the timer
+ * thread, so no listener can delay it.
  */
 @OnLane("cairn-client-timer")
 final class KeyMonitor implements AutoCloseable {
   private final Session session;
-  private final Key key;
+  private final Keys keys;
   private final Predicate<Entry> isIntact;
   private final ChangeFeed feed;
   private final CompletableFuture<Void> established = new CompletableFuture<>();
   private final CompletableFuture<Void> gone = new CompletableFuture<>();
   private boolean isReading;
 
-  private KeyMonitor(Session session, Key key, Predicate<Entry> isIntact) {
+  private KeyMonitor(Session session, Keys keys, Predicate<Entry> isIntact) {
     this.session = session;
-    this.key = key;
+    this.keys = keys;
     this.isIntact = isIntact;
-    this.feed = new ChangeFeed(session, session.monitors(), key, 0, this::wake);
+    this.feed = new ChangeFeed(session, session.monitors(), keys, 0, this::wake);
   }
 
-  /** Monitors a key that was intact at {@code revision}. Any thread may call this. */
-  static KeyMonitor start(Session session, Key key, long revision, Predicate<Entry> isIntact) {
-    KeyMonitor monitor = new KeyMonitor(session, key, isIntact);
+  /** Monitors a key that existed at {@code revision}. Any thread may call this. */
+  static KeyMonitor ofDeletion(Session session, Entry seen, long revision) {
+    return start(
+        session,
+        new Key(seen.rawKey()),
+        revision,
+        entry -> entry.createRevision() == seen.createRevision());
+  }
+
+  /** Fires at the first change after {@code revision}, or if that history is compacted. */
+  static KeyMonitor ofChange(Session session, Keys keys, long revision) {
+    return start(session, keys, revision, entry -> false);
+  }
+
+  /** See {@link CairnClient#awaitDeletion}. */
+  static boolean awaitDeletion(Session session, Key key, Duration timeout) {
+    long deadlineNanos = Session.deadline(timeout);
+    String action = "wait for the deletion of " + key;
+    long created = 0;
+    for (int attempt = 0; ; attempt++) {
+      try {
+        RangeResult now = session.read(key, RangeRequest.of(key.range()));
+        Entry entry = now.kvs().isEmpty() ? null : session.decode(now.kvs().getFirst());
+        if (entry == null || (created != 0 && entry.createRevision() != created)) {
+          return true;
+        }
+        created = entry.createRevision();
+        return deadlineNanos - System.nanoTime() > 0
+            && ofDeletion(session, entry, now.header().revision()).await(deadlineNanos, action);
+      } catch (CairnException e) {
+        if (!e.isRetryable() || deadlineNanos - System.nanoTime() <= 0) {
+          throw e;
+        }
+      }
+      Session.pause(attempt, () -> action);
+    }
+  }
+
+  private boolean await(long deadlineNanos, String action) {
+    Session.Resource waiting =
+        () -> {
+          gone.completeExceptionally(CairnException.closed(action, false));
+          return gone;
+        };
+    try {
+      session.register(waiting, () -> action);
+      return Session.awaitEvent(gone, deadlineNanos - System.nanoTime(), action);
+    } finally {
+      session.unregister(waiting);
+      close();
+    }
+  }
+
+  private static KeyMonitor start(
+      Session session, Keys keys, long revision, Predicate<Entry> isIntact) {
+    KeyMonitor monitor = new KeyMonitor(session, keys, isIntact);
     monitor.feed.skipPast(revision);
     monitor.wake();
     return monitor;
@@ -45,7 +99,7 @@ final class KeyMonitor implements AutoCloseable {
   static void guard(Session session, Lease lease, Key key, Predicate<Entry> isIntact) {
     String loss = "its key " + key + " was deleted or replaced";
     RangeResult now = session.read(key, RangeRequest.of(key.range()));
-    if (!holds(now, isIntact)) {
+    if (!holds(session, now, isIntact)) {
       lease.lose(loss);
       return;
     }
@@ -108,13 +162,13 @@ final class KeyMonitor implements AutoCloseable {
     isReading = true;
     var unused =
         session
-            .send(store -> store.kv().range(Caller.LOCAL, RangeRequest.of(key.range())))
+            .send(store -> session.range(RangeRequests.of(keys.range(), 1, 0)))
             .whenCompleteAsync(
                 (now, thrown) -> {
                   isReading = false;
                   if (thrown != null) {
-                    feed.retryLater(CairnException.of("read " + key, thrown, false));
-                  } else if (holds(now, isIntact)) {
+                    feed.retryLater(CairnException.of("read " + keys, thrown, false));
+                  } else if (holds(session, now, isIntact)) {
                     feed.skipPast(now.header().revision());
                     poll();
                   } else {
@@ -124,7 +178,7 @@ final class KeyMonitor implements AutoCloseable {
                 session.timer());
   }
 
-  private static boolean holds(RangeResult found, Predicate<Entry> isIntact) {
-    return found.kvs().stream().map(Entry::decode).anyMatch(isIntact);
+  private static boolean holds(Session session, RangeResult found, Predicate<Entry> isIntact) {
+    return found.kvs().stream().map(session::decode).anyMatch(isIntact);
   }
 }

@@ -68,6 +68,11 @@ public sealed class Keys permits Key {
     return Condition.of(range, Compare.Target.CREATE, Compare.Result.EQUAL, 0);
   }
 
+  /** The condition that each selected key, if there is any, already existed at {@code revision}. */
+  public final Condition hasNoneCreatedAfter(long revision) {
+    return Condition.of(range, Compare.Target.CREATE, Compare.Result.LESS, revision + 1);
+  }
+
   final KeyRange range() {
     return range;
   }

@@ -74,13 +74,17 @@ public final class Lease implements AutoCloseable {
 
   /** Grants a lease that is not renewed. */
   static LeaseService.Granted grant(Session session, Duration ttl) {
-    if (!ttl.isPositive()) {
-      throw new IllegalArgumentException("a TTL must be positive, but is " + ttl);
-    }
+    requireValid(ttl);
     long seconds = Math.ceilDiv(TimeUnit.NANOSECONDS.convert(ttl), 1_000_000_000L);
     return session.write(
         () -> "grant a lease of " + seconds + " s",
         store -> store.lease().grant(Caller.LOCAL, 0, seconds));
+  }
+
+  static void requireValid(Duration ttl) {
+    if (!ttl.isPositive()) {
+      throw new IllegalArgumentException("a TTL must be positive, but is " + ttl);
+    }
   }
 
   static Lease keptAlive(Session session, Duration ttl) {
@@ -156,9 +160,14 @@ public final class Lease implements AutoCloseable {
    */
   @Override
   public void close() {
-    lost.cancel(false);
+    abandon();
     revoke();
     var unused = Session.awaitEnd(revoked, Math.min(remainingNanos(), session.timeoutNanos()));
+  }
+
+  /** Stops renewing the lease and reporting its loss. The caller must still close it. */
+  void abandon() {
+    lost.cancel(false);
   }
 
   /** Completes when the lease is lost or closed. Actions must not block. */

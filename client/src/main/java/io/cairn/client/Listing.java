@@ -4,11 +4,11 @@ package io.cairn.client;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
-import io.cairn.spi.store.KeyValueFormat;
 import io.cairn.spi.store.RangeResult;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Spliterator;
 import java.util.Spliterators;
@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * The entries for a set of keys at one revision, in key order.
+ * The entries for a set of keys at one revision, in key order or in that of a {@link Query}.
  *
  * <p>An iteration fetches pages lazily, so a listing may be larger than the heap. A listing need
  * not be closed. An iteration throws {@link CairnException} if the revision is compacted in the
@@ -34,16 +34,20 @@ public final class Listing implements Iterable<Entry> {
   private static final long PAGE_BYTES = 1 << 20;
 
   private final Session session;
-  private final Keys keys;
+  private final Query query;
   private final RangeResult first;
   private final long revision;
 
-  /** Reads the first page at {@code revision}, or at the current revision if the argument is 0. */
-  Listing(Session session, Keys keys, long revision) {
+  /** Reads the first page. */
+  Listing(Session session, Query query) {
     this.session = session;
-    this.keys = keys;
-    this.first = session.page(keys, keys.range(), FIRST_PAGE_KEYS, revision);
-    this.revision = revision == 0 ? first.header().revision() : revision;
+    this.query = query;
+    KeyRange all = query.keys().range();
+    this.first =
+        query.isPaged()
+            ? session.page(query, all, Math.min(FIRST_PAGE_KEYS, query.entriesMax()))
+            : session.read(query.keys(), query.request(all, query.entriesMax()));
+    this.revision = query.revision() == 0 ? first.header().revision() : query.revision();
   }
 
   /**
@@ -56,7 +60,17 @@ public final class Listing implements Iterable<Entry> {
 
   /** The number of entries. */
   public long size() {
+    return Math.min(total(), query.entriesMax());
+  }
+
+  /** The number of selected keys, including those beyond the limit. */
+  public long total() {
     return first.count();
+  }
+
+  /** The first entry, if there is one. */
+  public Optional<Entry> first() {
+    return first.kvs().stream().findFirst().map(session::decode);
   }
 
   @Override
@@ -84,10 +98,11 @@ public final class Listing implements Iterable<Entry> {
   private final class Pages implements Iterator<Entry> {
     private RangeResult page = first;
     private int index;
+    private long remaining = query.entriesMax();
 
     @Override
     public boolean hasNext() {
-      return index < page.kvs().size() || page.more();
+      return remaining > 0 && (index < page.kvs().size() || page.more());
     }
 
     @Override
@@ -96,10 +111,11 @@ public final class Listing implements Iterable<Entry> {
         throw new NoSuchElementException();
       }
       if (index == page.kvs().size()) {
-        page = session.page(keys, rest(), nextLimit(), revision);
+        page = session.page(query.at(revision), rest(), Math.min(nextLimit(), remaining));
         index = 0;
       }
-      return Entry.decode(page.kvs().get(index++));
+      remaining--;
+      return session.decode(page.kvs().get(index++));
     }
 
     /**
@@ -107,8 +123,8 @@ public final class Listing implements Iterable<Entry> {
      * which is that key plus a zero byte.
      */
     private KeyRange rest() {
-      Bytes last = KeyValueFormat.key(page.kvs().getLast());
-      return new KeyRange(last.successor(), keys.range().end());
+      Bytes last = session.decode(page.kvs().getLast()).rawKey();
+      return new KeyRange(last.successor(), query.keys().range().end());
     }
 
     /**

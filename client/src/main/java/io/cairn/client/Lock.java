@@ -3,12 +3,15 @@ package io.cairn.client;
 
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
+import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * A lock that this client has acquired. While it is held, no other client can acquire a lock with
  * the same name, even through {@code etcdctl lock} or etcd's client libraries. Waiters are served
- * in order of arrival. The lock is not reentrant, and any thread may close it.
+ * in order of arrival. The lock is not reentrant, and any thread may close it. A {@link Contender}
+ * may have other rules, as for the permits of a semaphore.
  *
  * <p>A process can pause for longer than the TTL and then continue as if it held the lock. Guard
  * writes to the store with {@link #isStillHeld}. Guard writes to other systems with {@link
@@ -16,11 +19,13 @@ import java.util.concurrent.CompletableFuture;
  */
 @ThreadSafe
 public final class Lock implements AutoCloseable {
+  private final Session session;
   private final Lease lease;
   private final Key key;
   private final long revision;
 
-  Lock(Lease lease, Key key, long revision) {
+  Lock(Session session, Lease lease, Key key, long revision) {
+    this.session = session;
     this.lease = lease;
     this.key = key;
     this.revision = revision;
@@ -53,6 +58,21 @@ public final class Lock implements AutoCloseable {
    */
   public CompletableFuture<Void> lost() {
     return lease.lost();
+  }
+
+  /**
+   * Executes {@code operations} and releases the lock, in one transaction. Returns false, and
+   * changes nothing, if the lock was no longer held. The lock is closed even if this throws.
+   */
+  public boolean commitAndClose(Op... operations) {
+    Op[] all = Arrays.copyOf(operations, operations.length + 1);
+    all[operations.length] = Op.delete(key);
+    lease.abandon(); // The deletion of the key is not a loss.
+    try {
+      return new Transaction.When(session, List.of(isStillHeld())).then(all).commit().succeeded();
+    } finally {
+      lease.close();
+    }
   }
 
   /** Releases the lock by {@linkplain Lease#close closing its lease}. */

@@ -150,7 +150,7 @@ public final class Mirror implements AutoCloseable {
   private Batch differences() {
     for (int attempt = 1; ; attempt++) {
       try {
-        return differences(new Listing(session, keys, 0));
+        return differences(new Listing(session, Query.of(keys)));
       } catch (CairnException e) {
         if (!(e.reason() instanceof Reason.Compacted)) {
           throw e;

@@ -7,6 +7,7 @@ import io.cairn.client.remote.RemoteStore;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.internal.RangeRequests;
 import io.cairn.spi.internal.RangeRequests.Flag;
+import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.RangeRequest;
@@ -14,6 +15,8 @@ import io.cairn.spi.store.RangeResult;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.StoreService;
+import io.cairn.spi.store.TxnRequest;
+import io.cairn.spi.store.TxnResult;
 import io.cairn.spi.store.WatchService;
 import java.time.Duration;
 import java.util.Optional;
@@ -27,8 +30,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** The requests and open resources of one client. */
+/** The requests and open resources of one client, or of one of its namespaces. */
 @ThreadSafe
 final class Session {
   /** The limit of waits on a store in this JVM, which limits its requests itself. */
@@ -42,6 +46,8 @@ final class Session {
 
   private static final int PAGE_BYTES_MAX = 4 << 20;
 
+  private final @Nullable Session parent;
+  private final Namespace namespace;
   private final StoreService store;
   private final Runnable disconnect;
   private final Threads threads;
@@ -66,6 +72,8 @@ final class Session {
   }
 
   Session(StoreService store, Duration timeout, Threads threads, Runnable disconnect) {
+    this.parent = null;
+    this.namespace = Namespace.ROOT;
     this.store = store;
     this.timeoutNanos = timeout.toNanos();
     this.threads = threads;
@@ -73,6 +81,21 @@ final class Session {
     this.watches = newWatches(store);
     this.backlogs = newWatches(store);
     this.monitors = newWatches(store);
+  }
+
+  /**
+   * Creates a namespace, which shares the connection, the streams and the threads of its parent.
+   */
+  Session(Session parent, Bytes prefix) {
+    this.parent = parent;
+    this.namespace = parent.namespace.child(prefix);
+    this.store = parent.store;
+    this.timeoutNanos = parent.timeoutNanos;
+    this.threads = parent.threads;
+    this.disconnect = parent.disconnect;
+    this.watches = parent.watches;
+    this.backlogs = parent.backlogs;
+    this.monitors = parent.monitors;
   }
 
   private static WatchService newWatches(StoreService store) {
@@ -83,6 +106,22 @@ final class Session {
 
   StoreService store() {
     return store;
+  }
+
+  Namespace namespace() {
+    return namespace;
+  }
+
+  Entry decode(Bytes encoded) {
+    return namespace.decode(encoded);
+  }
+
+  CompletionStage<RangeResult> range(RangeRequest request) {
+    return store.kv().range(Caller.LOCAL, namespace.qualify(request));
+  }
+
+  CompletionStage<TxnResult> txn(TxnRequest request) {
+    return store.kv().txn(Caller.LOCAL, namespace.qualify(request));
   }
 
   boolean isRemote() {
@@ -146,6 +185,11 @@ final class Session {
     return timeoutNanos;
   }
 
+  /** Returns the value of {@link System#nanoTime} at which {@code timeout} has passed. */
+  static long deadline(Duration timeout) {
+    return System.nanoTime() + Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
+  }
+
   /** Waits before {@code action} is tried again. */
   static void pause(int attempt, Supplier<String> action) {
     try {
@@ -156,7 +200,7 @@ final class Session {
   }
 
   Optional<Entry> get(Key key) {
-    return read(key, RangeRequest.of(key.range())).kvs().stream().findFirst().map(Entry::decode);
+    return read(key, RangeRequest.of(key.range())).kvs().stream().findFirst().map(this::decode);
   }
 
   RangeResult count(Keys keys) {
@@ -196,29 +240,32 @@ final class Session {
   }
 
   /**
-   * Reads up to {@code limit} keys from the range {@code rest}, which is a subrange of {@code
-   * keys}. A cluster is asked for fewer if the values turn out to be large, or the link to be slow.
+   * Reads up to {@code limit} keys from the range {@code rest}, which is a subrange of the query's.
+   * A cluster is asked for fewer if the values turn out to be large, or the link to be slow.
    */
-  RangeResult page(Keys keys, KeyRange rest, int limit, long revision) {
-    RangeRequest request = RangeRequests.of(rest, limit, revision);
+  RangeResult page(Query query, KeyRange rest, long limit) {
+    Keys keys = query.keys();
+    RangeRequest request = query.request(rest, limit);
     if (limit == 1 || !(store instanceof RemoteStore remote)) {
       return read(keys, request);
     }
     try {
-      return read(() -> "read " + keys, ignored -> remote.range(request, PAGE_BYTES_MAX));
+      return read(
+          () -> "read " + keys,
+          ignored -> remote.range(namespace.qualify(request), PAGE_BYTES_MAX));
     } catch (CairnException e) {
       if (e.reason() instanceof Reason.TimedOut) {
-        return page(keys, rest, 1, revision);
+        return page(query, rest, 1);
       }
       if (!(e.reason() instanceof Reason.AnswerTooLarge)) {
         throw e;
       }
-      return page(keys, rest, Math.max(1, limit / 8), revision);
+      return page(query, rest, Math.max(1, limit / 8));
     }
   }
 
   RangeResult read(Keys keys, RangeRequest request) {
-    return read(() -> "read " + keys, ignored -> store.kv().range(Caller.LOCAL, request));
+    return read(() -> "read " + keys, ignored -> range(request));
   }
 
   /**
@@ -245,7 +292,12 @@ final class Session {
     return await(action, true, request);
   }
 
-  private <R> R await(
+  /**
+   * Sends a request once, and waits for its result.
+   *
+   * @param isWrite whether a failure can leave the caller with an unknown outcome
+   */
+  <R> R await(
       Supplier<String> action,
       boolean isWrite,
       Function<StoreService, CompletionStage<R>> request) {
@@ -272,7 +324,7 @@ final class Session {
           });
       return result.get();
     } catch (ExecutionException e) {
-      if (closed) {
+      if (isClosed()) {
         throw CairnException.closed(action.get(), isWrite);
       }
       CairnException failure = CairnException.of(action.get(), e, isWrite);
@@ -303,19 +355,23 @@ final class Session {
    * already closed.
    */
   void register(Resource resource, Supplier<String> action) {
-    resources.add(resource);
-    if (closed) {
-      resources.remove(resource);
+    for (Session owner = this; owner != null; owner = owner.parent) {
+      owner.resources.add(resource);
+    }
+    if (isClosed()) {
+      unregister(resource);
       throw CairnException.closed(action.get(), false);
     }
   }
 
   void unregister(Resource resource) {
-    resources.remove(resource);
+    for (Session owner = this; owner != null; owner = owner.parent) {
+      owner.resources.remove(resource);
+    }
   }
 
   boolean isClosed() {
-    return closed;
+    return closed || (parent != null && parent.isClosed());
   }
 
   /** Closes all resources concurrently. Each resource reports its own failure. */
@@ -325,8 +381,10 @@ final class Session {
     if (!awaitEnd(CompletableFuture.allOf(endings), timeoutNanos)) {
       log().warn("the client is closed, but a listener or a revocation has not finished in time");
     }
-    disconnect.run();
-    threads.close();
+    if (parent == null) {
+      disconnect.run();
+      threads.close();
+    }
   }
 
   /**

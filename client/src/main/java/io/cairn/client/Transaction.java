@@ -3,7 +3,6 @@ package io.cairn.client;
 
 import io.cairn.client.remote.RemoteStore;
 import io.cairn.spi.store.Bytes;
-import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.DeleteResult;
 import io.cairn.spi.store.OperationResult;
 import io.cairn.spi.store.RangeRequest;
@@ -43,13 +42,12 @@ public sealed class Transaction {
             when.conditions.stream().map(Condition::compare).toList(),
             success.stream().map(Op::operation).toList(),
             failure.stream().map(Op::operation).toList());
-    Function<StoreService, CompletionStage<TxnResult>> send =
-        store -> store.kv().txn(Caller.LOCAL, request);
+    Function<StoreService, CompletionStage<TxnResult>> send = store -> when.session.txn(request);
     TxnResult result =
         RemoteStore.isReadOnly(request)
             ? when.session.read(this::action, send)
             : when.session.write(this::action, send);
-    return new Result(result, result.succeeded() ? success : failure);
+    return new Result(when.session.namespace(), result, result.succeeded() ? success : failure);
   }
 
   private String action() {
@@ -93,10 +91,12 @@ public sealed class Transaction {
 
   /** The result of a committed transaction. */
   public static final class Result {
+    private final Namespace namespace;
     private final TxnResult result;
     private final List<Op> executed;
 
-    private Result(TxnResult result, List<Op> executed) {
+    private Result(Namespace namespace, TxnResult result, List<Op> executed) {
+      this.namespace = namespace;
       this.result = result;
       this.executed = executed;
     }
@@ -120,7 +120,7 @@ public sealed class Transaction {
 
     /** All entries that the transaction read, in the order of its operations. */
     public List<Entry> entries() {
-      return result.results().stream().flatMap(Result::entriesOf).toList();
+      return result.results().stream().flatMap(this::entriesOf).toList();
     }
 
     /**
@@ -143,9 +143,9 @@ public sealed class Transaction {
               .formatted(succeeded() ? "then" : "otherwise", wanted));
     }
 
-    private static Stream<Entry> entriesOf(OperationResult result) {
+    private Stream<Entry> entriesOf(OperationResult result) {
       return result instanceof RangeResult read
-          ? read.kvs().stream().map(Entry::decode)
+          ? read.kvs().stream().map(namespace::decode)
           : Stream.empty();
     }
   }

@@ -9,6 +9,8 @@ import io.cairn.junit.TestStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -33,6 +35,33 @@ final class ClientKeysTest extends KeysContract {
         call -> assertThatThrownBy(call::run).isInstanceOf(IllegalArgumentException.class));
 
     assertThat(store.seen()).isEqualTo(before);
+  }
+
+  @Test
+  void storeRestartsWhileClientsRead(TestStore store, CairnClient cairn) {
+    cairn.atomically(IntStream.range(0, 100).mapToObj(i -> Op.put("k" + i, "")).toArray(Op[]::new));
+    AtomicLong reads = new AtomicLong();
+    Thread reader =
+        Thread.ofPlatform()
+            .start(() -> {
+              while (!Thread.currentThread().isInterrupted()) {
+                try {
+                  reads.addAndGet(cairn.list(Query.of(Keys.all()).descending()).size());
+                } catch (CairnException e) {
+                  // The member is stopped. The wait below fails if that lasts.
+                }
+              }
+            });
+
+    try {
+      for (int i = 0; i < 10; i++) {
+        long before = reads.get();
+        Await.within("a read succeeds", () -> reads.get() > before);
+        store.restart();
+      }
+    } finally {
+      reader.interrupt();
+    }
   }
 
   @Test

@@ -38,6 +38,12 @@ abstract class RemoteSuite {
   @Nested
   final class LeasesAndLocks extends LocksContract {}
 
+  @Nested
+  final class QueriesAndNamespaces extends QueriesContract {}
+
+  @Nested
+  final class Recipes extends RecipesContract {}
+
   @Test
   void oversizedWriteHasAKnownOutcome(CairnClient cairn) {
     assertThatThrownBy(() -> cairn.put("k", new byte[3 << 20]))

@@ -129,7 +129,7 @@ final class StoreHistory {
         .join()
         .kvs()
         .stream()
-        .map(Entry::decode)
+        .map(Namespace.ROOT::decode)
         .toList();
   }
 }

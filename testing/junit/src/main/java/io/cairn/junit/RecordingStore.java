@@ -36,38 +36,101 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store wrapper that records requests and responses, and can interrupt watches. The underlying
- * store may be replaced between requests.
+ * A store wrapper that records requests and responses, and can make those who use it fail. The
+ * underlying store may be replaced between requests.
  */
 @ThreadSafe
 final class RecordingStore implements StoreService {
   private final Supplier<? extends StoreService> current;
   private final Journal journal;
   private final AtomicBoolean leasesRestarted;
+  private final Lock calling;
   private final KvService kv = new Kv();
   private final LeaseService lease = new Leases();
   private final Set<Stream> streams = ConcurrentHashMap.newKeySet();
+  private final Set<Long> granted = ConcurrentHashMap.newKeySet();
+
+  // The test's thread sets these, and the threads that send requests read them.
+  private final AtomicBoolean losesResponse = new AtomicBoolean();
+  private volatile boolean isCutOff;
 
   /**
    * Creates a wrapper that records requests in {@code journal}.
    *
    * @param leasesRestarted set when a lease is granted or renewed
+   * @param calling a shared lock, which is held while a caller's thread runs in a kernel
    */
   RecordingStore(
-      Supplier<? extends StoreService> current, Journal journal, AtomicBoolean leasesRestarted) {
-    this.current = current;
+      Supplier<? extends StoreService> current,
+      Journal journal,
+      AtomicBoolean leasesRestarted,
+      Lock calling) {
+    this.current =
+        () -> {
+          if (isCutOff) {
+            throw new StoreException(new Reason.NoLeader(), "the test has cut this client off");
+          }
+          return current.get();
+        };
     this.journal = journal;
+    this.calling = calling;
     this.leasesRestarted = leasesRestarted;
   }
 
   /** Ends the open watches, as if their connection had been lost. */
   void cutWatches() {
     streams.forEach(Stream::cut);
+  }
+
+  /** Makes requests fail, and watches silent. */
+  void cutOff() {
+    isCutOff = true;
+  }
+
+  /** Ends a cut. The watches then break, and resume from their positions. */
+  void reconnect() {
+    if (isCutOff) {
+      streams.forEach(stream -> stream.isCut = true);
+      isCutOff = false;
+      streams.forEach(stream -> stream.wake.run());
+    }
+  }
+
+  /** Sets whether the next write fails after it has been executed. */
+  void loseResponse(boolean isWanted) {
+    losesResponse.set(isWanted);
+  }
+
+  /** Returns and forgets the leases that were granted through this wrapper, and not revoked. */
+  List<Long> takeLeases() {
+    List<Long> ids = granted.stream().sorted().toList();
+    ids.forEach(granted::remove);
+    return ids;
+  }
+
+  private <R> R call(Function<StoreService, R> request) {
+    calling.lock();
+    try {
+      return request.apply(current.get());
+    } finally {
+      calling.unlock();
+    }
+  }
+
+  private <R> CompletionStage<R> write(CompletionStage<R> response) {
+    return losesResponse.getAndSet(false)
+        ? response.thenApply(_ -> {
+          throw new StoreException(
+              new Reason.TimedOut(Reason.TimedOut.Cause.NONE), "the test has dropped the response");
+        })
+        : response;
   }
 
   @Override
@@ -105,7 +168,7 @@ final class RecordingStore implements StoreService {
     public CompletionStage<RangeResult> range(Caller caller, RangeRequest request) {
       return journal.request(
           RequestText.of(request),
-          current.get().kv().range(caller, request),
+          call(store -> store.kv().range(caller, request)),
           RequestText::ofResponse);
     }
 
@@ -114,7 +177,7 @@ final class RecordingStore implements StoreService {
         Caller caller, RangeRequest request) {
       return journal.request(
           RequestText.of(request),
-          current.get().kv().rangeOfAnyLength(caller, request),
+          call(store -> store.kv().rangeOfAnyLength(caller, request)),
           RequestText::ofResponse);
     }
 
@@ -122,45 +185,51 @@ final class RecordingStore implements StoreService {
     public CompletionStage<RangeStream> rangeStream(Caller caller, RangeRequest request) {
       return journal.request(
           RequestText.of(request),
-          current.get().kv().rangeStream(caller, request),
+          call(store -> store.kv().rangeStream(caller, request)),
           _ -> "streamed");
     }
 
     @Override
     public CompletionStage<RangeUsage> usage(Caller caller, RangeUsage.Request request) {
-      return current.get().kv().usage(caller, request);
+      return call(store -> store.kv().usage(caller, request));
     }
 
     @Override
     public CompletionStage<Footprint> usage(Caller caller, Footprint.Request request) {
-      return current.get().kv().usage(caller, request);
+      return call(store -> store.kv().usage(caller, request));
     }
 
     @Override
     public CompletionStage<PutResult> put(Caller caller, PutRequest request) {
       return journal.request(
-          RequestText.of(request), current.get().kv().put(caller, request), RequestText::ofResult);
+          RequestText.of(request),
+          write(call(store -> store.kv().put(caller, request))),
+          RequestText::ofResult);
     }
 
     @Override
     public CompletionStage<DeleteResult> delete(Caller caller, DeleteRequest request) {
       return journal.request(
           RequestText.of(request),
-          current.get().kv().delete(caller, request),
+          write(call(store -> store.kv().delete(caller, request))),
           RequestText::ofResult);
     }
 
     @Override
     public CompletionStage<TxnResult> txn(Caller caller, TxnRequest request) {
+      CompletionStage<TxnResult> response = call(store -> store.kv().txn(caller, request));
+      boolean isRead =
+          request.success().stream().allMatch(RangeRequest.class::isInstance)
+              && request.failure().stream().allMatch(RangeRequest.class::isInstance);
       return journal.request(
-          RequestText.of(request), current.get().kv().txn(caller, request), RequestText::ofResult);
+          RequestText.of(request), isRead ? response : write(response), RequestText::ofResult);
     }
 
     @Override
     public CompletionStage<HeaderResult> compact(Caller caller, CompactRequest request) {
       return journal.request(
           "compact at revision " + request.revision(),
-          current.get().kv().compact(caller, request),
+          call(store -> store.kv().compact(caller, request)),
           _ -> "done");
     }
 
@@ -176,21 +245,34 @@ final class RecordingStore implements StoreService {
       leasesRestarted.set(true);
       return journal.request(
           "grant a lease of " + ttlSeconds + " s",
-          current.get().lease().grant(caller, id, ttlSeconds),
-          granted -> RequestText.lease(granted.id()) + " for " + granted.ttlSeconds() + " s");
+          call(store -> store.lease().grant(caller, id, ttlSeconds)).thenApply(this::remember),
+          lease -> RequestText.lease(lease.id()) + " for " + lease.ttlSeconds() + " s");
+    }
+
+    private Granted remember(Granted lease) {
+      granted.add(lease.id());
+      return lease;
     }
 
     @Override
     public CompletionStage<HeaderResult> revoke(Caller caller, long id) {
       return journal.request(
           "revoke lease " + RequestText.lease(id),
-          current.get().lease().revoke(caller, id),
+          current
+              .get()
+              .lease()
+              .revoke(caller, id)
+              .whenComplete((result, _) -> {
+                if (result != null) {
+                  granted.remove(id);
+                }
+              }),
           _ -> "done");
     }
 
     @Override
     public CompletionStage<KeptAlive> keepAlive(Caller caller, long id) {
-      return renewed(id, current.get().lease().keepAlive(caller, id));
+      return renewed(id, call(store -> store.lease().keepAlive(caller, id)));
     }
 
     private CompletionStage<KeptAlive> renewed(long id, CompletionStage<KeptAlive> response) {
@@ -203,7 +285,7 @@ final class RecordingStore implements StoreService {
 
     @Override
     public Renewals open(Caller caller, Consumer<Reason> end) {
-      Renewals renewals = current.get().lease().open(caller, end);
+      Renewals renewals = call(store -> store.lease().open(caller, end));
       return new Renewals() {
         @Override
         public CompletionStage<KeptAlive> keepAlive(long id) {
@@ -221,13 +303,13 @@ final class RecordingStore implements StoreService {
     public CompletionStage<TimeToLive> timeToLive(Caller caller, long id, boolean keys) {
       return journal.request(
           "get the TTL of lease " + RequestText.lease(id),
-          current.get().lease().timeToLive(caller, id, keys),
+          call(store -> store.lease().timeToLive(caller, id, keys)),
           left -> left.ttlSeconds() < 0 ? "lease not found" : left.ttlSeconds() + " s");
     }
 
     @Override
     public CompletionStage<io.cairn.spi.store.LeaseService.Leases> list(Caller caller) {
-      return current.get().lease().list(caller);
+      return call(store -> store.lease().list(caller));
     }
   }
 
@@ -270,10 +352,19 @@ final class RecordingStore implements StoreService {
 
     @Override
     public @Nullable WatchMessage next() {
+      if (isCutOff) {
+        return null;
+      }
       if (isCut) {
         throw new StoreException(new Reason.Stopped());
       }
-      WatchMessage message = stream.next();
+      WatchMessage message;
+      calling.lock();
+      try {
+        message = stream.next();
+      } finally {
+        calling.unlock();
+      }
       String text = message == null ? "" : RequestText.ofMessage(message);
       if (!text.isEmpty()) {
         journal.note(text);

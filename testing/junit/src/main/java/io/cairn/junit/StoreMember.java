@@ -45,6 +45,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReadWriteLock;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -99,6 +100,7 @@ final class StoreMember {
       TestClock time,
       TimeSource leaseTime,
       AtomicBoolean leasesRestarted,
+      ReadWriteLock calls,
       TestClock raftTime,
       LocalNetwork network,
       Journal journal,
@@ -139,7 +141,9 @@ final class StoreMember {
     this.number = number;
     this.id = LocalMember.id(number);
     this.log = new JournalLog(world.journal(), name(number));
-    this.service = new RecordingStore(this::served, world.journal(), world.leasesRestarted());
+    this.service =
+        new RecordingStore(
+            this::served, world.journal(), world.leasesRestarted(), world.calls().readLock());
   }
 
   int number() {
@@ -331,7 +335,13 @@ final class StoreMember {
         now.member().stop();
       }
       now.lanes().close();
-      now.member().close();
+      // A short read runs on its caller's thread, and must finish before the kernel is closed.
+      world.calls().writeLock().lock();
+      try {
+        now.member().close();
+      } finally {
+        world.calls().writeLock().unlock();
+      }
     } finally {
       disk.skipDelays(false);
     }

@@ -32,9 +32,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +55,8 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Inject faults</b> with {@link #restart}, {@link #loseLeader}, {@link #partition}, {@link
  *       #slowDisk} and {@link #cutWatches}. Each of these methods waits until the store serves
  *       requests again, unless the fault prevents that. {@link #heal} undoes all faults.
+ *   <li><b>Fail one client</b> with {@link #expire}, {@link #cutOff} and {@link #loseResponse},
+ *       while the others go on.
  *   <li><b>Inspect</b> the store's requests and responses with {@link #seen}.
  * </ul>
  *
@@ -85,9 +91,15 @@ public final class TestStore implements AutoCloseable {
   /** Whether a lease was granted or renewed since the lease clock was last advanced. */
   private final AtomicBoolean leasesRestarted = new AtomicBoolean();
 
+  private final ReadWriteLock calls = new ReentrantReadWriteLock();
   private final List<StoreMember> members;
   private final RecordingStore service =
-      new RecordingStore(this::serving, journal, leasesRestarted);
+      new RecordingStore(this::serving, journal, leasesRestarted, calls.readLock());
+
+  /**
+   * The services of the clients from {@link #newClient}. Each has its own, so it can fail alone.
+   */
+  private final List<RecordingStore> links = new CopyOnWriteArrayList<>();
 
   // Guarded by this. The clients are closed in reverse order of creation.
   private final Deque<AutoCloseable> clients = new ArrayDeque<>();
@@ -96,7 +108,7 @@ public final class TestStore implements AutoCloseable {
     TimeSource leaseClock = leasesFollowTime ? leaseTime : leaseTime.frozen();
     StoreMember.World world =
         new StoreMember.World(
-            time, leaseClock, leasesRestarted, raftTime, network, journal, count, plugins);
+            time, leaseClock, leasesRestarted, calls, raftTime, network, journal, count, plugins);
     this.members =
         IntStream.rangeClosed(1, count).mapToObj(number -> new StoreMember(world, number)).toList();
   }
@@ -169,7 +181,7 @@ public final class TestStore implements AutoCloseable {
    * Creates a client that sends its requests to the leader. The client is closed with the store.
    */
   public CairnClient newClient() {
-    return newClient(service);
+    return newClient(this::serving);
   }
 
   /**
@@ -177,11 +189,13 @@ public final class TestStore implements AutoCloseable {
    * member.
    */
   public CairnClient newClient(int member) {
-    return newClient(service(member));
+    return newClient(member(member)::served);
   }
 
-  private CairnClient newClient(StoreService store) {
-    CairnClient client = CairnClient.of(store);
+  private CairnClient newClient(Supplier<StoreService> target) {
+    RecordingStore link = new RecordingStore(target, journal, leasesRestarted, calls.readLock());
+    links.add(link);
+    CairnClient client = CairnClient.of(link);
     closeFirst(client);
     return client;
   }
@@ -354,14 +368,72 @@ public final class TestStore implements AutoCloseable {
     journal.note("all watches are interrupted");
     service.cutWatches();
     members.forEach(StoreMember::cutWatches);
+    links.forEach(RecordingStore::cutWatches);
   }
 
-  /** Undoes all faults: all members run, reach each other, and have fast disks. */
+  /**
+   * Ends all leases that {@code client} has been granted, as if its process had paused for longer
+   * than their TTLs. Their keys are gone when this returns. Other leases stay, and no time passes.
+   *
+   * <p>The client learns of the loss a moment later. If it is {@linkplain #cutOff cut off}, it goes
+   * on believing that it holds its locks.
+   *
+   * @throws IllegalArgumentException unless the client is from {@link #newClient} or injected
+   */
+  public void expire(CairnClient client) {
+    RecordingStore link = link(client, "loses its leases");
+    for (long id : link.takeLeases()) {
+      try {
+        var _ = await(service.lease().revoke(Caller.LOCAL, id));
+      } catch (StoreException e) {
+        if (!(e.reason() instanceof Reason.LeaseNotFound)) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /**
+   * Makes the requests of {@code client} fail at once, and its watches silent, until {@link
+   * #reconnect}. Its leases stay until they {@linkplain #expire expire}.
+   */
+  public void cutOff(CairnClient client) {
+    link(client, "is cut off").cutOff();
+  }
+
+  /** Ends the cut of {@code client}. Its watches resume. */
+  public void reconnect(CairnClient client) {
+    link(client, "is reconnected").reconnect();
+  }
+
+  /**
+   * Executes the next put, deletion or writing transaction of {@code client}, and drops the
+   * response, so that the outcome is unknown to the client.
+   */
+  public void loseResponse(CairnClient client) {
+    link(client, "will lose a response").loseResponse(true);
+  }
+
+  private RecordingStore link(CairnClient client, String event) {
+    int index = client.store() instanceof RecordingStore link ? links.indexOf(link) : -1;
+    if (index < 0) {
+      throw new IllegalArgumentException(
+          "this store did not create the client; use newClient(), or a CairnClient parameter");
+    }
+    journal.note("client " + (index + 1) + " " + event);
+    return links.get(index);
+  }
+
+  /** Undoes all faults: all members run, reach each other and all clients, and have fast disks. */
   public void heal() {
     journal.note("all faults are undone");
     members.forEach(member -> member.disk().slowDown(0));
     network.separate(Set.of());
     startMembers();
+    for (RecordingStore link : links) {
+      link.loseResponse(false);
+      link.reconnect();
+    }
   }
 
   /**

@@ -31,7 +31,7 @@ final class PublishedApi {
           """
           (?x)io\\.cairn\\.(?!.*\\.internal\\.)(
             (spi|conformancetests|junit|distribution|simulator\\.suite)\\..*
-            | client\\.\\w+ | backend\\w+\\.\\w+Backend | simulator\\.parts\\.Parts
+            | client\\.(recipes\\.)?\\w+ | backend\\w+\\.\\w+Backend | simulator\\.parts\\.Parts
             | apigrpc\\.GrpcServices | authrbac\\.RbacPlugin | networkgrpc\\.GrpcNetworkPlugin
             | tls\\.(CertificateAuthority|KeyMaterial|PemTlsPlugin|Protocols|TlsOptions))
           """);
