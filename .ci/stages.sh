@@ -43,20 +43,22 @@ have() {
   done
 }
 
+# Installs packages of Debian, with a policy that keeps them from starting their services.
+install_packages() {
+  if [[ ! -e /usr/sbin/policy-rc.d ]]; then
+    printf '#!/bin/sh\nexit 101\n' >"$results/policy-rc.d"
+    step install "$results/policy-rc.d" /usr/sbin
+    trap 'rm /usr/sbin/policy-rc.d' EXIT
+  fi
+  step apt-get -qq update
+  step env DEBIAN_FRONTEND=noninteractive apt-get -qq --yes install --no-install-recommends "$@" >/dev/null
+}
+
 # Installs the programs that tests start: from Debian if it has them, otherwise from conda-forge.
 stage_tools() {
-  if ! have chromedriver chromium curl etcd etcdctl haproxy ip jq nft nginx openssl pg_ctlcluster pgbouncer pk12util prlimit promtool shellcheck strace xz; then
-    # This policy keeps the packages from starting their services.
-    if [[ ! -e /usr/sbin/policy-rc.d ]]; then
-      printf '#!/bin/sh\nexit 101\n' >"$results/policy-rc.d"
-      step install "$results/policy-rc.d" /usr/sbin
-      trap 'rm /usr/sbin/policy-rc.d' EXIT
-    fi
-    step apt-get -qq update
-    step env DEBIAN_FRONTEND=noninteractive apt-get -qq --yes install --no-install-recommends chromium \
-      chromium-driver curl etcd-client etcd-server haproxy iproute2 jq libnss3-tools nftables nginx-light \
-      openssl pgbouncer postgresql prometheus shellcheck strace util-linux xz-utils >/dev/null
-  fi
+  have chromedriver chromium curl etcd etcdctl haproxy ip jq nft nginx openssl pg_ctlcluster pgbouncer pk12util prlimit promtool shellcheck strace xz ||
+    install_packages chromium chromium-driver curl etcd-client etcd-server haproxy iproute2 jq libnss3-tools nftables nginx-light \
+      openssl pgbouncer postgresql prometheus shellcheck strace util-linux xz-utils
   have actionlint helm kube-apiserver weed ||
     step micromamba create --quiet --yes --prefix "$conda" --channel conda-forge \
       actionlint=1.7.12 kubernetes-helm=4.2 kubernetes-server=1.34 seaweedfs=4.18
@@ -105,7 +107,7 @@ main() {
     fi
   done
   # These stages install packages, mount file systems, create namespaces or share root's Maven repository.
-  if ((EUID != 0)) && [[ " ${*:-${stages[*]}} " =~ \ (tools|slow|installed|integration|outages|tagged|arm64|guest)\  ]]; then
+  if ((EUID != 0)) && [[ " ${*:-${stages[*]}} " =~ \ (tools|slow|installed|integration|outages|rehearsal|tagged|arm64|guest)\  ]]; then
     rerun_as_root "$@"
   fi
   if (($# == 0)); then

@@ -79,6 +79,7 @@ class Cluster:
         self.processes: dict[int, subprocess.Popen[bytes]] = {}
         self.options = {"bcrypt-cost": "4"}  # All members share the processors, which logins would exhaust.
         self.token = ""
+        self.data, self.client_port, self.plain_port, self.peer_port = directory, CLIENT_PORT, PLAIN_PORT, PEER_PORT  # A migration changes these.
         run("ip", "link", "add", self.bridge, "type", "bridge")
         self.connect(CLIENT, self.bridge)
         for m in self.members:
@@ -137,15 +138,20 @@ class Cluster:
     def on(self, host: int, command: str, script: str) -> None:
         run(*self.enter(host), *command.split(), input=script + "\n")
 
-    def start(self, m: int) -> None:
+    def settings(self, m: int) -> dict[str, str]:
+        client, peer = self.url(m, self.client_port), self.url(m, self.peer_port)
         options = self.options | {
-            "name": f"m{m}", "data-dir": f"{self.directory}/m{m}",
-            "listen-client-urls": f"{self.url(m)},http://127.0.0.1:{PLAIN_PORT}", "advertise-client-urls": self.url(m),
-            "listen-peer-urls": self.url(m, PEER_PORT), "initial-advertise-peer-urls": self.url(m, PEER_PORT),
-            "initial-cluster": ",".join(f"m{i}={self.url(i, PEER_PORT)}" for i in self.members)}
+            "name": f"m{m}", "data-dir": f"{self.data}/m{m}",
+            "listen-client-urls": f"{client},http://127.0.0.1:{self.plain_port}", "advertise-client-urls": client,
+            "listen-peer-urls": peer, "initial-advertise-peer-urls": peer,
+            "initial-cluster": ",".join(f"m{i}={self.url(i, self.peer_port)}" for i in self.members)}
         for side in ("", "peer-"):
             options |= {side + "cert-file": tool("all.pem"), side + "key-file": tool("all.key"),
                         side + "trusted-ca-file": tool("ca.pem"), side + "client-cert-auth": "true"}
+        return options
+
+    def start(self, m: int, once: dict[str, str] | None = None) -> None:
+        options = self.settings(m) | (once or {})
         disk = [tool("holdsync"), "all" if self.all_io else "syncs", f"{self.directory}/delay{m}"]
         self.processes[m] = self.spawn(f"m{m}", *self.enter(m), *disk, self.programs[m], *(f"--{k}={v}" for k, v in options.items()))
 
