@@ -107,7 +107,7 @@ main() {
     fi
   done
   # These stages install packages, mount file systems, create namespaces or share root's Maven repository.
-  if ((EUID != 0)) && [[ " ${*:-${stages[*]}} " =~ \ (tools|slow|installed|integration|outages|rehearsal|tagged|arm64|guest)\  ]]; then
+  if ((EUID != 0)) && [[ " ${*:-${stages[*]}} " =~ \ (tools|slow|installed|integration|crowd|outages|rehearsal|tagged|arm64|guest)\  ]]; then
     rerun_as_root "$@"
   fi
   if (($# == 0)); then

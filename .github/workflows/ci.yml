@@ -43,7 +43,7 @@ jobs:
               "soak guest"
             ]'
             || (inputs.part == 'nightly' || github.event_name == 'schedule') && '["soak nightly"]'
-            || '["run verify", "run tools slow installed outages", "run tools lint integration"]'
+            || '["run verify", "run tools slow installed", "run tools lint integration"]'
           ) }}
     container:
       # The tests use Debian's servers, mount file systems and create namespaces.
@@ -65,6 +65,7 @@ jobs:
         with:
           node-version: 26
       - uses: actions/setup-go@v6
+        if: startsWith(matrix.command, 'soak')
         with:
           go-version-file: benchmarks/clusters/go.mod
       - uses: mamba-org/setup-micromamba@v2
@@ -72,6 +73,7 @@ jobs:
           init-shell: none
           micromamba-binary-path: /usr/local/bin/micromamba
       - name: Install GCC and Python
+        if: startsWith(matrix.command, 'soak')
         run: |
           micromamba create --quiet --yes --prefix /opt/tools --channel conda-forge gcc=16 "python=$(cat .python-version)"
           echo /opt/tools/bin >>"$GITHUB_PATH"

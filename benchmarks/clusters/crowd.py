@@ -36,6 +36,7 @@ class Profile(NamedTuple):
 class Harm(NamedTuple):
     victim: Profile | None  # None stands for the whole cluster.
     what: str
+    is_wrong_result: bool = False  # No timing excuses it, unlike a failure that the client is told of.
 
 
 def encode(text: str) -> str:
@@ -235,8 +236,8 @@ class Episode:
                 seen = [int(report) for report in call.reports if report != "ready"]
                 if call.error or (name == "lock" and not call.is_done) or max(seen, default=0) < versions.get(name.split()[0], 0):
                     yield Harm(a.profile, f"{name} is lost"), call.error
-                elif seen != list(range(1, len(seen) + 1)):
-                    yield Harm(a.profile, f"{name} skips or repeats events"), str(seen)
+                if seen != list(range(1, len(seen) + 1)):
+                    yield Harm(a.profile, f"{name} skips or repeats events", True), str(seen)
 
     def harms_of_requests(self) -> Iterator[tuple[Harm, str]]:
         outcomes = [(profile, name, key, call.error if call.is_done else "no response") for profile, name, key, call in self.requests]
@@ -250,7 +251,7 @@ class Episode:
             if key in overwritten and stored[key]["value"] != encode("new"):
                 yield Harm(profile, "a failed put overwrites a newer one"), name
             if key in stored and int(stored[key]["version"]) > 1 + (key in self.newer):
-                yield Harm(profile, "a put is executed twice"), name
+                yield Harm(profile, "a put is executed twice", True), name
 
     def harms_of_cluster(self) -> Iterator[tuple[Harm, str]]:
         attempts: collections.Counter[str] = collections.Counter()

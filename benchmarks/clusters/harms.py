@@ -59,17 +59,20 @@ def is_postponed(harm: Harm, own: Iterable[Harm], control: Iterable[Harm]) -> bo
 
 
 def examine(clusters: Clusters, scenario: str, rounds: int, agents: dict[str, Agent]) -> int:
-    """Prints and counts the harms that a server has in some round and in each repeat, and the control never."""
+    """Prints and counts each wrong result, and the other harms that a server has in some round and in each repeat, and the control never."""
     control = list(clusters)[-1][0]
     usual: set[Harm] = set()
     suspects: dict[tuple[str, Harm], str] = {}
+    wrong: dict[tuple[str, Harm], str] = {}
 
     def attempt(names: Iterable[str], crowd: list[Profile]) -> dict[tuple[str, Harm], str]:
         harms = endure({key: c for key, c in clusters.items() if key[0] in {control, *names}}, FAULTS[scenario], crowd, agents)
         print(f"{scenario}: harms of {len(crowd)} applications:", ", ".join(f"{name} {len(found)}" for name, found in harms.items()), flush=True)
         usual.update(map(kind, harms[control]))
-        return {(name, harm): example for name, found in harms.items() for harm, example in found.items()
-                if not is_postponed(harm, found, harms[control])}
+        found = {(name, harm): example for name in harms if name != control for harm, example in harms[name].items()}
+        wrong.update({(name, harm): example for (name, harm), example in found.items() if harm.is_wrong_result})
+        return {(name, harm): example for (name, harm), example in found.items()
+                if not harm.is_wrong_result and not is_postponed(harm, harms[name], harms[control])}
 
     def unusual() -> list[tuple[str, Harm]]:
         return [(name, harm) for name, harm in suspects if kind(harm) not in usual]
@@ -83,9 +86,10 @@ def examine(clusters: Clusters, scenario: str, rounds: int, agents: dict[str, Ag
         victims = sorted({p for _, harm in doubts for p in ([harm.victim] if harm.victim else profiles(0))})
         again = attempt(dict(doubts), victims * min(COPIES_MAX, max(1, APPLICATIONS_MAX // len(victims))))
         suspects = {key: again[key] for key in doubts if key in again}
-    for key in unusual():
-        print(f"  HARM on {describe(*key, suspects[key])}", flush=True)
-    return len(unusual())
+    counted = wrong | {key: suspects[key] for key in unusual()}
+    for key, example in counted.items():
+        print(f"  HARM on {describe(*key, example)}", flush=True)
+    return len(counted)
 
 
 def describe(server: str, harm: Harm, example: str) -> str:
@@ -106,5 +110,5 @@ def count(options: argparse.Namespace, start: Callable[[contextlib.ExitStack, st
                 c.require_login()
         endure(clusters, Fault(0, 2, lambda c, m: contextlib.nullcontext()), profiles(0), agents)  # This warms up.
         total = sum(examine(clusters, scenario, options.rounds, agents) for scenario in options.only)
-    print(f"{total} harms that the control's clients are spared")
+    print(f"{total} wrong results, or harms that the control's clients are spared")
     return total
