@@ -208,6 +208,15 @@ groups:
           summary: "the data of {{ $labels.instance }} has not been found equal to that of all other members for over 12 hours"
           action: Check that all members run the same release, and read the leader's log. For a very large store, lower --compact-hash-check-time.
 
+      - alert: CairnRivalCluster
+        expr: cairn_rival_members > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has found a second cluster that has split from its own"
+          action: Its log has the URLs. Stop the cluster whose data you do not keep.
+
       - alert: CairnRepeatedRepairs
         expr: sum without (kind) (cairn_repairs_last_day) > 1
         labels:

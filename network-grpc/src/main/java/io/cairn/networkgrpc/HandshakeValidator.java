@@ -29,12 +29,13 @@ record HandshakeValidator(PeerIdentity self, PeerTable table, Callbacks callback
           "member ID mismatch: %x expected member %x at the address of member %x"
               .formatted(handshake.from(), handshake.to(), self.memberId()));
     }
-    if (table.isForgotten(handshake.from())) {
-      return removed(handshake.from());
-    }
-    // The gate records what it sees, so only members get that far.
+    // The gate records what it sees, and a caller that is refused as removed ceases to vote. So
+    // only members of this very cluster get that far.
     if (!isProven(handshake.from(), key)) {
       return unproven(handshake.from());
+    }
+    if (table.isForgotten(handshake.from())) {
+      return removed(handshake.from());
     }
     // The gate must not see a rival, because it would then take the original for an older copy.
     Peer peer = findListed(handshake.from());

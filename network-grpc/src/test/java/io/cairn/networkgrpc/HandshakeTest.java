@@ -8,9 +8,11 @@ import io.cairn.spi.network.PeerNetwork.Channel;
 import io.grpc.ClientCall;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Each kind of rejection, and its messages on both sides. */
 final class HandshakeTest {
@@ -164,6 +166,19 @@ final class HandshakeTest {
       assertThat(two.events.count("refused 1")).isEqualTo(1);
       one.send(two, Channel.CONSENSUS, "never");
       assertThat(two.events.startingWith("CONSENSUS")).isEmpty();
+    }
+  }
+
+  @Test
+  void formerClusterCallsNoMemberRemoved(@TempDir Path folder) throws Exception {
+    try (TestMember former = new TestMember(1, 1);
+        TestMember two = new TestMember(2, 1, folder.resolve("key")).start()) {
+      former.network.forget(2);
+      former.start();
+
+      two.reach(former);
+
+      two.events.await("refused 1 OTHER_MEMBER");
     }
   }
 

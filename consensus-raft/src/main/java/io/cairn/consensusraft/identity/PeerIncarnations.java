@@ -110,6 +110,9 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   /** The terms of this member's own log. They outlast the entries. */
   private TermHistory terms;
 
+  /** The peers in this member's {@link Abstention}. */
+  private List<Long> refusers;
+
   /** The members in {@link #seen} that can read a leader's terms. */
   private final Set<Long> termReaders = new TreeSet<>();
 
@@ -131,6 +134,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
     this.runs = new TreeMap<>(content.runs());
     this.committed = content.committed();
     this.terms = content.terms();
+    this.refusers = content.refusers();
     this.events = events;
     this.observer = observer;
   }
@@ -190,6 +194,15 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
 
   public synchronized void terms(TermHistory next) {
     terms = next;
+    changed = true;
+  }
+
+  public synchronized List<Long> refusers() {
+    return refusers;
+  }
+
+  synchronized void refusers(List<Long> next) {
+    refusers = next;
     changed = true;
   }
 
@@ -446,7 +459,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
       changed = false;
       content =
           new PeerIncarnationsFile.Content(
-              new TreeMap<>(seen), new TreeMap<>(runs), committed, terms);
+              new TreeMap<>(seen), new TreeMap<>(runs), committed, terms, refusers);
     }
     file.write(content);
     CoreObserver looksOn = observer;

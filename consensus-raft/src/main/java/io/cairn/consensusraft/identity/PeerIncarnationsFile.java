@@ -24,9 +24,10 @@ import java.util.zip.CRC32C;
  * numbers follow, in the same order. A run number is a random number that identifies one run of a
  * member's process. The next part describes this member: its commit index at its last start, a
  * count of its runs, and the boot counter and run number of each run. The {@linkplain TermFormat
- * terms of its log} follow. The file ends with a CRC-32C. Earlier releases neither write nor read
- * the fields between the member records and the checksum. The file is replaced atomically, so a
- * crash leaves either the old or the new content.
+ * terms of its log} follow, and then the IDs of the peers in its {@link Abstention}. The file ends
+ * with a CRC-32C. Earlier releases neither write nor read the fields between the member records and
+ * the checksum. The file is replaced atomically, so a crash leaves either the old or the new
+ * content.
  */
 public record PeerIncarnationsFile(Disk disk, String directory) {
   private static final String NAME = "PEERS";
@@ -36,15 +37,23 @@ public record PeerIncarnationsFile(Disk disk, String directory) {
   private static final int RECORD_BYTES = 40;
   private static final int TAIL_BYTES = 8;
 
+  /** The terms have no count, so more IDs would be read as another term. */
+  private static final int REFUSERS_MAX = 3;
+
   /**
    * The content of the file.
    *
    * @param seen the other members, as last seen
    * @param runs the random ID of each run of this member's process, keyed by boot counter
    * @param committed this member's commit index at its last start
+   * @param refusers the peers because of which this member abstains
    */
   record Content(
-      Map<Long, Seen> seen, SortedMap<Long, Long> runs, long committed, TermHistory terms) {}
+      Map<Long, Seen> seen,
+      SortedMap<Long, Long> runs,
+      long committed,
+      TermHistory terms,
+      List<Long> refusers) {}
 
   /**
    * Whether {@code name} refers to the {@code PEERS} file, or to the temporary file used to rewrite
@@ -67,7 +76,7 @@ public record PeerIncarnationsFile(Disk disk, String directory) {
     TreeMap<Long, Seen> seen = new TreeMap<>();
     TreeMap<Long, Long> runs = new TreeMap<>();
     if (!disk.exists(path())) {
-      return new Content(seen, runs, 0, TermHistory.EMPTY);
+      return new Content(seen, runs, 0, TermHistory.EMPTY, List.of());
     }
     ByteBuffer in;
     try (DiskFile file = disk.open(path())) {
@@ -97,12 +106,19 @@ public record PeerIncarnationsFile(Disk disk, String directory) {
         runs.put(in.getLong(), in.getLong());
       }
     }
-    return new Content(seen, runs, committed, TermFormat.decode(in.limit(in.limit() - TAIL_BYTES)));
+    TermHistory terms = TermFormat.decode(in.limit(in.limit() - TAIL_BYTES));
+    List<Long> refusers = new ArrayList<>();
+    while (in.remaining() >= Long.BYTES) {
+      refusers.add(in.getLong());
+    }
+    return new Content(seen, runs, committed, terms, List.copyOf(refusers));
   }
 
   public void write(Content content) throws IOException {
     Map<Long, Seen> records = content.seen();
-    int runBytes = Integer.BYTES + (1 + records.size() + 2 * content.runs().size()) * Long.BYTES;
+    List<Long> refusers = content.refusers().stream().limit(REFUSERS_MAX).toList();
+    int numbers = 1 + records.size() + 2 * content.runs().size() + refusers.size();
+    int runBytes = Integer.BYTES + numbers * Long.BYTES;
     Bytes terms = TermFormat.encode(content.terms());
     ByteBuffer out =
         ByteBuffer.allocate(
@@ -117,7 +133,9 @@ public record PeerIncarnationsFile(Disk disk, String directory) {
     records.values().forEach(seen -> out.putLong(seen.run()));
     out.putLong(content.committed()).putInt(content.runs().size());
     content.runs().forEach((boot, run) -> out.putLong(boot).putLong(run));
-    out.put(terms.asByteBuffer()).putLong(0).flip();
+    out.put(terms.asByteBuffer());
+    refusers.forEach(out::putLong);
+    out.putLong(0).flip();
     out.putLong(out.limit() - TAIL_BYTES, checksum(out));
     String fresh = directory + "/" + UNFINISHED;
     disk.remove(fresh);

@@ -63,6 +63,12 @@ public sealed interface RaftRequests {
   /** Another member has accepted or refused a connection from this member. */
   record Judged(long member, PeerNetwork.@Nullable Refusal refusal) implements OfMembers {}
 
+  /** The server knows that {@code member} has taken over. */
+  record Superseded(long member, CompletableFuture<Void> recorded) implements OfMembers {}
+
+  /** The server knows that the refusal by {@code member} is not due to a takeover. */
+  record Explained(long member) implements OfMembers {}
+
   /** A complete snapshot has arrived. */
   record Arrived(ReceivedSnapshot receivedSnapshot) implements OfMembers {}
 }

@@ -2,6 +2,7 @@
 package io.cairn.consensusraft.runtime;
 
 import io.cairn.consensusraft.core.Input;
+import io.cairn.consensusraft.identity.Abstention;
 import io.cairn.consensusraft.identity.ForkGuard;
 import io.cairn.consensusraft.identity.IncarnationGuard;
 import io.cairn.consensusraft.identity.PeerInquiry;
@@ -18,7 +19,7 @@ import java.util.List;
 
 /**
  * Passes messages and connection events from other members to the Raft core. Messages are ignored
- * once this member is stopping or has been refused by its peers.
+ * once this member is stopping or has been refused by its peers, and while it abstains.
  */
 @OnLane("raft")
 final class PeerMessageHandler {
@@ -30,25 +31,23 @@ final class PeerMessageHandler {
   private final ProposalTracker ownProposals;
   private final ForwardedProposals forwardedProposals;
   private final PeerInquiry inquiry;
+  private final Abstention abstention;
   private boolean closed;
 
   PeerMessageHandler(
-      PeerMessageReceiver peerMessageReceiver,
-      IncarnationGuard incarnationGuard,
-      ForkGuard forkGuard,
-      SnapshotTransfers snapshots,
+      RaftLoop.Network network,
       PendingInstall pendingInstall,
       ProposalTracker ownProposals,
-      ForwardedProposals forwardedProposals,
-      PeerInquiry inquiry) {
-    this.peerMessageReceiver = peerMessageReceiver;
-    this.incarnationGuard = incarnationGuard;
-    this.forkGuard = forkGuard;
-    this.snapshots = snapshots;
+      ForwardedProposals forwardedProposals) {
+    this.peerMessageReceiver = network.peerMessageReceiver();
+    this.incarnationGuard = network.incarnationGuard();
+    this.forkGuard = network.forkGuard();
+    this.snapshots = network.snapshots();
     this.pendingInstall = pendingInstall;
     this.ownProposals = ownProposals;
     this.forwardedProposals = forwardedProposals;
-    this.inquiry = inquiry;
+    this.inquiry = network.inquiry();
+    this.abstention = network.abstention();
   }
 
   /** Ignores all further messages. */
@@ -65,7 +64,7 @@ final class PeerMessageHandler {
     switch (said) {
       case RaftRequests.Received received -> {
         peerMessageReceiver.taken(received);
-        if (!closed) {
+        if (!closed && abstention.peers().isEmpty()) {
           received.frame().messages().forEach(message -> take(received, message, inputs));
         }
       }
@@ -73,11 +72,18 @@ final class PeerMessageHandler {
         PeerNetwork.Refusal refusal = judged.refusal();
         if (refusal == null) {
           incarnationGuard.acceptedBy(judged.member());
+        } else if (refusal == PeerNetwork.Refusal.REMOVED) {
+          abstention.begin(judged.member());
         } else {
           // A stopping member records a refusal too. The witness may be gone at its next start.
           incarnationGuard.refusedBy(judged.member(), refusal);
         }
       }
+      case RaftRequests.Superseded superseded -> {
+        abstention.begin(superseded.member());
+        superseded.recorded().complete(null);
+      }
+      case RaftRequests.Explained(long member) -> abstention.end(member);
       case RaftRequests.Arrived arrived -> {
         if (closed) {
           snapshots.ignored(arrived.receivedSnapshot(), false);

@@ -8,6 +8,7 @@ import io.cairn.consensusraft.core.EntryKind;
 import io.cairn.consensusraft.core.Input;
 import io.cairn.consensusraft.core.RaftCore;
 import io.cairn.consensusraft.core.Settings;
+import io.cairn.consensusraft.identity.Abstention;
 import io.cairn.consensusraft.identity.ForkGuard;
 import io.cairn.consensusraft.identity.IncarnationGuard;
 import io.cairn.consensusraft.identity.PeerIncarnations;
@@ -29,6 +30,7 @@ import io.cairn.consensusraft.snapshot.SnapshotTransfers;
 import io.cairn.consensusraft.snapshot.TransferMetrics;
 import io.cairn.consensusraft.wire.ChangeFormat;
 import io.cairn.consensusraft.wire.FrameCodec;
+import io.cairn.spi.consensus.AbstainingConsensus;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.Consensus;
@@ -72,7 +74,8 @@ import org.jspecify.annotations.Nullable;
 /** The Raft implementation of {@link Consensus}. */
 @ThreadSafe
 @Singleton
-public final class RaftConsensus implements QuorumConsensus, ForcibleConsensus, MetricSource {
+public final class RaftConsensus
+    implements QuorumConsensus, ForcibleConsensus, AbstainingConsensus, MetricSource {
   /** The log's directory within the data directory. */
   public static final String DIRECTORY = "member/wal";
 
@@ -98,6 +101,10 @@ public final class RaftConsensus implements QuorumConsensus, ForcibleConsensus, 
   private @Nullable CoreObserver observer;
   private Predicate<ConsensusException> takesOverLoss = _ -> false;
   private List<ConfigurationChange> forced = List.of();
+  private @Nullable Runnable whenAbstaining;
+
+  // Written once by start(), read by any thread.
+  private volatile @Nullable Abstention abstention;
 
   // Written once by start(), read by any thread.
   private volatile @Nullable ForkGuard forkGuard;
@@ -224,7 +231,31 @@ public final class RaftConsensus implements QuorumConsensus, ForcibleConsensus, 
     Map<Long, Long> incarnations = new TreeMap<>();
     members.forEach(member -> incarnations.put(member, records.incarnationOf(member)));
     Position end = new Position(opened.terms().lastTerm(), lastIndexOf(opened));
-    return new StoredLog(end, committed, uncommitted, incarnations, isRejected(records));
+    boolean isRejected = isRejected(records) || !records.refusers().isEmpty();
+    return new StoredLog(end, committed, uncommitted, incarnations, isRejected);
+  }
+
+  @Override
+  public void whenAbstaining(Runnable listener) {
+    whenAbstaining = listener;
+  }
+
+  @Override
+  public List<Long> abstainsFor() {
+    Abstention current = abstention;
+    return current == null ? List.of() : current.peers();
+  }
+
+  @Override
+  public CompletionStage<Void> abstain(long peer) {
+    CompletableFuture<Void> future = new CompletableFuture<>();
+    ask(new RaftRequests.Superseded(peer, future), future);
+    return future;
+  }
+
+  @Override
+  public void resume(long peer) {
+    inbox.report(new RaftRequests.Explained(peer));
   }
 
   @Override
@@ -266,6 +297,7 @@ public final class RaftConsensus implements QuorumConsensus, ForcibleConsensus, 
     if (!forced.isEmpty()) {
       // A refusal is forgotten only after the log has recorded the new cluster.
       records.own(options.memberId());
+      Abstention.override(records, events);
     }
     recordRun(
         records, lastIndexOf(opened), opened.recovered().hardState().commit(), opened.wal()::close);
@@ -287,6 +319,8 @@ public final class RaftConsensus implements QuorumConsensus, ForcibleConsensus, 
     RaftCore core = RaftCore.start(opened.recovered(), settings(), rng.split("raft"));
     ForkGuard guard = new ForkGuard(core, records, exit);
     forkGuard = guard;
+    Abstention refusals = new Abstention(records, events, whenAbstaining);
+    abstention = refusals;
     long electionNanos = options.electionMillis() * NANOS_PER_MILLI;
     LogWork logWork = new LogWork(opened.wal(), events, exit, looksOn, time, metrics);
     log = logWork;
@@ -323,6 +357,7 @@ public final class RaftConsensus implements QuorumConsensus, ForcibleConsensus, 
                     }),
                 guard,
                 new PeerInquiry(core, settings().electionTicks(), network),
+                refusals,
                 new ElectionTickAdvance(
                     core, settings().electionTicks(), options, network, events)),
             new RaftLoop.Surroundings(time, events, looksOn),

@@ -12,6 +12,7 @@ import io.cairn.consensusraft.core.EntryKind;
 import io.cairn.consensusraft.core.Forwarded;
 import io.cairn.consensusraft.core.Input;
 import io.cairn.consensusraft.core.RaftCore;
+import io.cairn.consensusraft.identity.Abstention;
 import io.cairn.consensusraft.identity.ForkGuard;
 import io.cairn.consensusraft.identity.IncarnationGuard;
 import io.cairn.consensusraft.identity.PeerInquiry;
@@ -141,15 +142,7 @@ final class RaftLoop {
     this.inquiry = network.inquiry();
     this.electionTickAdvance = network.electionTickAdvance();
     this.peerMessageHandler =
-        new PeerMessageHandler(
-            network.peerMessageReceiver(),
-            incarnationGuard,
-            forkGuard,
-            snapshots,
-            pendingInstall,
-            ownProposals,
-            forwardedProposals,
-            inquiry);
+        new PeerMessageHandler(network, pendingInstall, ownProposals, forwardedProposals);
   }
 
   /** The log's files, the lanes that work on the log, and the committed configuration. */
@@ -166,6 +159,7 @@ final class RaftLoop {
       IncarnationGuard incarnationGuard,
       ForkGuard forkGuard,
       PeerInquiry inquiry,
+      Abstention abstention,
       ElectionTickAdvance electionTickAdvance) {}
 
   /**

@@ -232,6 +232,7 @@ final class RaftCluster {
       machine = state;
       consensus = made;
       made.force(forced);
+      made.whenAbstaining(() -> {});
       made.start(state);
       network.connectAll();
     }
@@ -266,6 +267,11 @@ final class RaftCluster {
           return life.after(delayNanos, lane, task);
         }
       };
+    }
+
+    /** Refuses another member as removed, as the kernel does. */
+    void forget(long member) {
+      Objects.requireNonNull(endpoint).forget(member);
     }
 
     boolean isRunning() {

@@ -15,6 +15,7 @@ import io.cairn.kernel.cluster.MembershipLog;
 import io.cairn.kernel.cluster.NetworkHealth;
 import io.cairn.kernel.cluster.PeerHealth;
 import io.cairn.kernel.cluster.RevisionRaise;
+import io.cairn.kernel.cluster.RivalReport;
 import io.cairn.kernel.command.FeatureLevel;
 import io.cairn.kernel.directory.EngineHome;
 import io.cairn.kernel.inspection.IndexScans;
@@ -367,8 +368,13 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
    *     The member can then serve clients
    */
   public CompletionStage<Void> start() {
+    return start(List.of());
+  }
+
+  /** A member that has not received the member list yet learns at {@code contacts} of a removal. */
+  public CompletionStage<Void> start(List<String> contacts) {
     lifecycle.start();
-    return memberLifecycle.start().thenRun(this::started);
+    return memberLifecycle.start(contacts).thenRun(this::started);
   }
 
   /**
@@ -416,6 +422,11 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
    */
   public CompletionStage<Departure> departed() {
     return memberLifecycle.departed();
+  }
+
+  /** Reports the clusters that have split from this one. */
+  public RivalReport rivals() {
+    return memberLifecycle.rivals();
   }
 
   /** Returns the components from which an archiver reads this member's state. */
@@ -474,6 +485,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   public void collect(MetricSink sink) {
     metrics.collect(sink);
     admission.collect(sink);
+    rivals().collect(sink);
     historyComparison.windows().collect(sink);
     replica.throttling.collect(sink);
     scrub.ifPresent(running -> running.collect(sink));

@@ -51,7 +51,7 @@ final class IgnoredFlagsWarning {
             "remedy",
             known.containsAll(own)
                 ? "change members with 'etcdctl member add', 'update' or 'remove'"
-                : "correct the options if they are outdated; if '%s' has moved, run 'etcdctl member update %s --peer-urls=%s'"
+                : "correct the options if they are outdated; if '%s' has moved, run 'etcdctl member update %s --peer-urls=%s'. That needs a leader: if all members have moved, first take over with --force-new-cluster; see 'All addresses have changed' in the manual"
                     .formatted(origin.self(), MemberIds.text(self), String.join(",", own))));
   }
 

@@ -235,6 +235,7 @@ public final class MemberRun implements AutoCloseable {
     host.publish(kernel());
     archiver = parts.archiver.get();
     StoreFutures.relay(kernel().departed(), departed);
+    var _ = kernel().rivals().found().thenRun(() -> host.addCheck("rival", kernel().rivals()));
     host.opened(kernel());
     announced = replication.start(kernel()).toCompletableFuture();
     home.recordFirstStart();

@@ -58,7 +58,7 @@ final class QuorumReplication implements Replication {
     if (rejoins()) {
       warnAboutOptions(founders.known(), members);
     }
-    return kernel.start();
+    return kernel.start(founders.known().contacts());
   }
 
   @Override

@@ -32,7 +32,8 @@ public interface ForcibleConsensus extends Consensus {
    * @param committed the changes after the applied entry that are known to be committed
    * @param uncommitted the later changes
    * @param incarnations the data directories of the members, by member id, as far as they are known
-   * @param isRejected whether a peer has found the data directory to be an older copy
+   * @param isRejected whether a peer has refused the data directory as an older copy, or its member
+   *     as removed
    */
   record StoredLog(
       Position end,

@@ -95,8 +95,8 @@ public interface PeerNetwork {
 
     /**
      * Reports that {@code member} refuses this member. Called at the first refusal and when the
-     * reason changes, not at each attempt. After {@link Refusal#REMOVED} no attempt will ever
-     * succeed: this member has been removed from the cluster and should stop.
+     * reason changes, not at each attempt. After {@link Refusal#REMOVED}, this member has been
+     * removed from the other member's cluster, by an operator or by a takeover.
      *
      * @param reason for {@link Refusal#UNWELCOME}, a string that contains the result of the other
      *     member's {@link Gate}

@@ -10,7 +10,9 @@ import io.cairn.spi.store.Member;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * A description of the cluster, which any caller can request at a member's peer URL. Its main
@@ -20,14 +22,14 @@ import java.util.TreeMap;
  * version, 2 cluster id, 3 member (repeated: 1 id, 2 {@link MemberFormat}), 4 former member's id
  * (repeated), 5 the version that the cluster has agreed on, 6 the id of the responding member, 7
  * the feature level, 8 the responding member's {@link JoinMode}, 9 its {@link Standing} (1 term, 2
- * index, 3 has a leader, 4 attempt), 10 forced removal (repeated: 1 id, 2 {@link ForcedRemoval}).
- * Unknown fields are skipped.
+ * index, 3 has a leader, 4 attempt, 5 replays, 6 abstains), 10 forced removal (repeated: 1 id, 2
+ * {@link ForcedRemoval}). Unknown fields are skipped.
  *
  * @param clusterId the cluster
  * @param memberId the responding member
  * @param membership the responding member's registry, as of its last applied entry
  * @param joinMode how the responding member takes part in automatic membership changes
- * @param standing empty if its release or its consensus engine does not report one
+ * @param standing empty if its consensus engine does not report one
  * @param forcedRemovals the removed members that a takeover has removed, by id
  */
 public record ClusterDescription(
@@ -42,8 +44,11 @@ public record ClusterDescription(
    * What a {@link Takeover} needs to know of the responding member.
    *
    * @param attempt identifies the member's own takeover; 0 if it runs as usual
+   * @param replays whether it has yet to apply entries that were committed before its start
+   * @param abstains whether it does not vote, because a peer has removed it
    */
-  public record Standing(Position logEnd, boolean hasLeader, long attempt) {}
+  public record Standing(
+      Position logEnd, boolean hasLeader, long attempt, boolean replays, boolean abstains) {}
 
   /**
    * The description of a cluster that has not been founded yet. An initial member returns this
@@ -68,6 +73,8 @@ public record ClusterDescription(
   private static final int INDEX = 2;
   private static final int HAS_LEADER = 3;
   private static final int ATTEMPT = 4;
+  private static final int REPLAYS = 5;
+  private static final int ABSTAINS = 6;
 
   /** Creates the description for a member that makes no automatic membership changes. */
   public ClusterDescription(long clusterId, long memberId, Membership membership) {
@@ -80,9 +87,45 @@ public record ClusterDescription(
     this(clusterId, memberId, membership, joinMode, Optional.empty(), new TreeMap<>());
   }
 
-  ClusterDescription with(Standing own) {
-    return new ClusterDescription(
-        clusterId, memberId, membership, joinMode, Optional.of(own), forcedRemovals);
+  /** Identifies the responding member's own takeover; 0 if it runs as usual. */
+  long attempt() {
+    return standing.map(Standing::attempt).orElse(0L);
+  }
+
+  boolean abstains() {
+    return standing.filter(Standing::abstains).isPresent();
+  }
+
+  /** Whether this history has all takeovers of the other. */
+  boolean includesTakeoversOf(ClusterDescription other) {
+    return other.forcedRemovals.isEmpty() || membership.includesTakeover(other.latestTakeover());
+  }
+
+  /** Whether each of two histories of one cluster has a takeover that the other lacks. */
+  boolean isRivalOf(ClusterDescription other) {
+    return clusterId == other.clusterId
+        && !includesTakeoversOf(other)
+        && !other.includesTakeoversOf(this);
+  }
+
+  /** Whether this member has to stop for a rival (decision 075). */
+  boolean yieldsTo(ClusterDescription other) {
+    return isRivalOf(other)
+        && other.listIds().containsAll(listIds())
+        && (!listIds().containsAll(other.listIds()) || other.latestTakeover() > latestTakeover());
+  }
+
+  private long latestTakeover() {
+    return ForcedRemoval.findLatest(forcedRemovals);
+  }
+
+  /** All members that this history has ever had. A new member may not be in its own list yet. */
+  private Set<Long> listIds() {
+    Set<Long> ids = new TreeSet<>(membership.removed());
+    forcedRemovals.values().forEach(removal -> ids.remove(removal.takeover()));
+    membership.members().forEach(member -> ids.add(member.id()));
+    ids.add(memberId);
+    return ids;
   }
 
   /** Encodes the description. */
@@ -113,12 +156,18 @@ public record ClusterDescription(
         .explicitNumber(TERM, own.logEnd().term())
         .explicitNumber(INDEX, own.logEnd().index())
         .explicitNumber(HAS_LEADER, own.hasLeader() ? 1 : 0)
-        .explicitNumber(ATTEMPT, own.attempt());
+        .explicitNumber(ATTEMPT, own.attempt())
+        .number(REPLAYS, own.replays() ? 1 : 0)
+        .number(ABSTAINS, own.abstains() ? 1 : 0);
   }
 
   private static Standing read(FieldReader in) {
     return new Standing(
-        new Position(in.number(TERM), in.number(INDEX)), in.flag(HAS_LEADER), in.number(ATTEMPT));
+        new Position(in.number(TERM), in.number(INDEX)),
+        in.flag(HAS_LEADER),
+        in.number(ATTEMPT),
+        in.flag(REPLAYS),
+        in.flag(ABSTAINS));
   }
 
   /**

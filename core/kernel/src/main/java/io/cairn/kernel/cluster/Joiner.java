@@ -395,7 +395,7 @@ public final class Joiner {
         responses.stream().map(JoinResponse::refusal).filter(refusal -> !refusal.isEmpty());
     Stream<String> manual =
         survey.running().values().stream()
-            .filter(cluster -> cluster.joinMode() == JoinMode.MANUAL)
+            .filter(cluster -> cluster.joinMode() == JoinMode.MANUAL && cluster.attempt() == 0)
             .map(cluster -> JoinChecks.manual(MemberIds.text(cluster.memberId())));
     retry(
         Stream.concat(refusals, manual)

@@ -7,6 +7,7 @@ import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.spi.consensus.ForcibleConsensus;
 import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.network.MemberNetwork;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.store.ApiVersion;
 import java.util.List;
@@ -25,6 +26,7 @@ public final class MemberLifecycle {
   private final ServiceContext context;
   private final MemberRegistry members;
   private final PeerNetwork network;
+  private final JoinMode joinMode;
   private final PeerAddressUpdater reach;
   private final RemovalDetector removalDetector;
   private final AttributesPublisher attributesPublisher;
@@ -55,9 +57,10 @@ public final class MemberLifecycle {
     this.context = context;
     this.members = members;
     this.network = network;
+    this.joinMode = joinMode;
     KernelOptions options = context.options();
     this.reach = new PeerAddressUpdater(network, options.memberId());
-    this.removalDetector = new RemovalDetector(context, members, network, incarnation);
+    this.removalDetector = new RemovalDetector(context, this::describe, network, incarnation);
     this.attributesPublisher =
         new AttributesPublisher(
             new Command.MemberAttributes(
@@ -91,7 +94,7 @@ public final class MemberLifecycle {
         });
     members.listen(reach);
     members.listen(removalDetector);
-    network.describe(() -> describe(joinMode).encode());
+    network.describe(() -> describe().encode());
     if (joinMode != JoinMode.MANUAL) {
       network.respondToJoins(new JoinService(context, members, network, cluster, isSound));
     }
@@ -99,12 +102,16 @@ public final class MemberLifecycle {
         joinMode == JoinMode.VOTER ? new SelfPromotion(context, members, network, cluster) : null;
   }
 
-  private ClusterDescription describe(JoinMode joinMode) {
+  private ClusterDescription describe() {
     Optional<ClusterDescription.Standing> standing =
         context.consensus() instanceof ForcibleConsensus engine
             ? Optional.of(
                 new ClusterDescription.Standing(
-                    engine.logEnd(), engine.status().leadership().leader() != 0, 0))
+                    engine.logEnd(),
+                    engine.status().leadership().leader() != 0,
+                    0,
+                    removalDetector.replays(),
+                    !removalDetector.refusers().isEmpty()))
             : Optional.empty();
     KernelOptions options = context.options();
     return new ClusterDescription(
@@ -119,23 +126,37 @@ public final class MemberLifecycle {
   /** Passes the recovered peer URLs to the network. Call it before consensus starts. */
   public void prepare() {
     reach.start(members.membership(), context.options().cluster().joinedMembers());
-    removalDetector.start();
+    removalDetector.changed(Membership.EMPTY, members.membership());
   }
 
   /**
    * Starts the background membership tasks. Call this method after consensus has started.
    *
+   * @param contacts the peer URLs of other members, as configured
    * @return a future that completes, on a lane, when this member's attributes have been published.
    *     If this member is a learner that requests promotion, the future also waits for the
    *     promotion
    */
-  public CompletableFuture<Void> start() {
+  public CompletableFuture<Void> start(List<String> contacts) {
     agreement.start();
-    CompletableFuture<Void> published =
-        attributesPublisher.start().thenCompose(_ -> removalDetector.confirm());
+    removalDetector.start(contacts);
+    CompletableFuture<Void> published = attributesPublisher.start().thenCompose(_ -> confirm());
     // Startup is not complete until the learner has been promoted. A learner refuses writes, and
     // many clients would not retry on another member.
     return promotion == null ? published : published.thenCompose(_ -> promotion.start());
+  }
+
+  /** A survivor starts its network last, but those that it has removed must hear of it first. */
+  private CompletableFuture<Void> confirm() {
+    if (network instanceof MemberNetwork early) {
+      early.describeUntilStart(describe().encode());
+    }
+    return removalDetector.confirm();
+  }
+
+  /** Reports the clusters that have split from this one. */
+  public RivalReport rivals() {
+    return removalDetector.rivals();
   }
 
   /**
@@ -147,7 +168,7 @@ public final class MemberLifecycle {
   public CompletableFuture<Void> register(List<String> peerUrls) {
     SelfRegistration begun = new SelfRegistration(context, members, peerUrls);
     registration = begun;
-    return begun.start().thenCompose(_ -> start());
+    return begun.start().thenCompose(_ -> start(List.of()));
   }
 
   private List<String> unreached() {

@@ -198,7 +198,7 @@ public final class MemberRegistry {
     ForcedRemoval forced = change.forced();
     if (forced != null) {
       demandRaise(batch);
-      if (!membership.isRemoved(forced.takeover())) {
+      if (!membership.includesTakeover(forced.takeover())) {
         markRemoved(forced.takeover(), forced, batch);
       }
     }

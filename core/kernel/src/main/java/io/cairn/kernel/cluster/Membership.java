@@ -89,6 +89,11 @@ public record Membership(
     return removed.contains(id);
   }
 
+  /** Whether this history has the takeover. Its number is stored among the removed ids. */
+  boolean includesTakeover(long number) {
+    return isRemoved(number);
+  }
+
   /** The members that vote. */
   public List<Member> voters() {
     return members.stream().filter(member -> !member.learner()).toList();

@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.cluster;
 
-import io.cairn.kernel.options.KernelOptions;
-import io.cairn.kernel.request.MemberStatus;
+import io.cairn.kernel.cluster.ClusterDescription.Standing;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.kernel.state.State;
+import io.cairn.spi.consensus.AbstainingConsensus;
 import io.cairn.spi.consensus.ForcibleConsensus.Position;
 import io.cairn.spi.consensus.SharedLogConsensus;
 import io.cairn.spi.environment.Lane;
-import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.store.Member;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -22,122 +22,148 @@ import java.util.stream.Stream;
  * removal. A member that was removed while it was down cannot do that, because its peers refuse its
  * connections. Such a member asks the peers whether it still belongs to the cluster.
  *
- * <p>The members that a {@link Takeover} has removed may be a majority, and elect a leader. So
- * every member also asks the peers that are not connected, and does so once before it serves. It
- * asks at the addresses of those removed members too, because one may have taken over as well.
+ * <p>The members that a {@link Takeover} has removed may be a majority, and elect a leader. So a
+ * member that a peer refuses as removed {@linkplain AbstainingConsensus abstains} until it has
+ * asked why. Every member also asks the peers that are not connected, and does so once before it
+ * serves. It asks at the addresses of those removed members too, because one may be a rival.
  *
  * <p>A member with a shared log always finds its removal in the log. It asks no peer, because the
  * peer might use a copy of that log.
  */
 @ThreadSafe
-public final class RemovalDetector implements MemberRegistry.Listener {
+final class RemovalDetector implements MemberRegistry.Listener {
   /**
    * How long a member keeps running after applying its own removal. The delay lets the other
    * members learn that the removal was applied.
    */
   private static final long LINGER_NANOS = 1_000_000_000;
 
-  private final KernelOptions options;
+  /** A survivor gives the members that it has removed this many of their checks to notice. */
+  private static final int NOTICE_CHECKS = 3;
+
   private final ServiceContext context;
+  private final long self;
   private final long incarnation;
-  private final MemberRegistry members;
-  private final MemberStatus memberStatus;
+  private final Supplier<ClusterDescription> description;
   private final PeerNetwork network;
-  private final Scheduler scheduler;
+  private final Optional<AbstainingConsensus> engine;
+  private final RivalReport rivals;
   private final Lane lane;
   private final boolean sharesLog;
+  private final long soonNanos;
 
-  /**
-   * How long a member without a leader waits before it asks the others whether it has been removed.
-   * This is also the timeout of each such request.
-   */
+  /** The interval between two checks. This is also the timeout of each request. */
   private final long askAfterNanos;
 
   private final CompletableFuture<Departure> departed = new CompletableFuture<>();
 
-  // This state is accessed only on the detector's lane.
-  private boolean stopped;
+  // The background lane writes these fields, and the network's lane reads them.
+  private volatile boolean stopped;
+  private volatile boolean replays = true;
 
-  /** Creates a detector that runs on the background lane. */
-  public RemovalDetector(
-      ServiceContext context, MemberRegistry members, PeerNetwork network, long incarnation) {
+  /** Where a member asks that has not received the member list yet. Written once, at the start. */
+  private volatile List<String> contacts = List.of();
+
+  /** Creates a detector that runs on the background lane. Consensus must not have started. */
+  RemovalDetector(
+      ServiceContext context,
+      Supplier<ClusterDescription> description,
+      PeerNetwork network,
+      long incarnation) {
     this.context = context;
+    this.self = context.options().memberId();
     this.incarnation = incarnation;
-    this.options = context.options();
-    this.members = members;
-    this.memberStatus = context.memberStatus();
+    this.description = description;
     this.network = network;
-    this.scheduler = context.scheduler();
+    this.engine =
+        context.consensus() instanceof AbstainingConsensus able
+            ? Optional.of(able)
+            : Optional.empty();
+    this.rivals = new RivalReport(context.log());
     this.lane = context.background();
     this.sharesLog = context.consensus() instanceof SharedLogConsensus;
-    this.askAfterNanos = Math.max(LINGER_NANOS, electionNanos());
+    long electionNanos = context.options().electionMillis() * 1_000_000L;
+    // The first election after a start takes at least twice as long, if a peer is not connected.
+    this.soonNanos = electionNanos / 4;
+    this.askAfterNanos = Math.max(LINGER_NANOS, electionNanos);
+    engine.ifPresent(able -> able.whenAbstaining(() -> later(0, () -> check(false))));
   }
 
-  /** Starts checking whether this member has been removed. */
-  public void start() {
-    changed(Membership.EMPTY, members.membership());
-    if (!sharesLog) {
-      // The first election after a start takes at least twice as long, if a peer is not connected.
-      var _ = scheduler.after(electionNanos() / 4, lane, this::checkForTakeover);
-      checkAfter(askAfterNanos);
-    }
+  /** Starts asking once the member has replayed its log, which may contain its own takeover. */
+  void start(List<String> configuredUrls) {
+    contacts = configuredUrls;
+    long committed = context.consensus().status().committedIndex();
+    context.statePublisher().whenApplied(committed, () -> stopped, _ -> later(0, this::begin));
+  }
+
+  private void begin() {
+    replays = false;
+    later(soonNanos, () -> check(false));
+    later(askAfterNanos, this::checkRegularly);
+  }
+
+  /** Whether entries that were committed before this start may not be applied yet. */
+  boolean replays() {
+    return replays;
+  }
+
+  /** The peers because of which this member does not vote. */
+  List<Long> refusers() {
+    return engine.map(AbstainingConsensus::abstainsFor).orElse(List.of());
+  }
+
+  RivalReport rivals() {
+    return rivals;
   }
 
   /**
    * Returns a future that completes when the peers that are not connected have had the chance to
-   * report a takeover. It does not complete if they have reported one.
+   * report a takeover, or to hear of this member's. It does not complete if this member departs.
    */
-  public CompletableFuture<Void> confirm() {
+  CompletableFuture<Void> confirm() {
     CompletableFuture<Void> confirmed = new CompletableFuture<>();
-    lane.execute(() -> confirm(confirmed));
+    long untilNanos = context.time().nanos() + NOTICE_CHECKS * askAfterNanos;
+    later(0, () -> confirm(confirmed, untilNanos));
     return confirmed;
   }
 
-  private void confirm(CompletableFuture<Void> confirmed) {
-    if (stopped || departed.isDone()) {
-      return;
-    }
+  private void confirm(CompletableFuture<Void> confirmed, long untilNanos) {
     var _ =
-        ask(member -> !sharesLog && !isConnected(member.id()), false)
+        ask(false)
             .thenAccept(survey -> {
-              if (survey.descriptions().values().stream().anyMatch(this::isTakingOver)) {
-                var _ = scheduler.after(electionNanos() / 4, lane, () -> confirm(confirmed));
+              boolean isPatient = context.time().nanos() - untilNanos < 0;
+              if (survey.descriptions().values().stream()
+                  .filter(peer -> peer.clusterId() == context.options().clusterId())
+                  .anyMatch(peer -> peer.attempt() != 0 || (isPatient && isUnaware(peer)))) {
+                later(soonNanos, () -> confirm(confirmed, untilNanos));
               } else if (!departed.isDone()) {
                 confirmed.complete(null);
               }
             });
   }
 
-  private boolean isTakingOver(ClusterDescription peer) {
-    return peer.clusterId() == options.clusterId()
-        && peer.standing().filter(standing -> standing.attempt() != 0).isPresent();
+  /** Whether a peer that a takeover has removed could still help to elect a leader. */
+  private boolean isUnaware(ClusterDescription peer) {
+    ClusterDescription own = description.get();
+    return own.forcedRemovals().containsKey(peer.memberId())
+        && !peer.abstains()
+        && !own.isRivalOf(peer);
   }
 
-  private long electionNanos() {
-    return options.electionMillis() * 1_000_000L;
-  }
-
-  /** Stops checking whether this member has been removed. */
-  public void stop() {
+  void stop() {
     lane.execute(() -> stopped = true);
   }
 
-  /**
-   * Returns a future that completes, on a lane, when this member has been removed and must stop.
-   */
-  public CompletableFuture<Departure> departed() {
+  /** Completes, on a lane, when this member has been removed and must stop. */
+  CompletableFuture<Departure> departed() {
     return departed;
   }
 
   @Override
   public void changed(Membership before, Membership after) {
-    if (after.isRemoved(options.memberId()) && !before.isRemoved(options.memberId())) {
-      leaveLater();
+    if (after.isRemoved(self) && !before.isRemoved(self)) {
+      later(LINGER_NANOS, this::leaveOnceReplaced);
     }
-  }
-
-  private void leaveLater() {
-    var _ = scheduler.after(LINGER_NANOS, lane, this::leaveOnceReplaced);
   }
 
   /**
@@ -146,37 +172,34 @@ public final class RemovalDetector implements MemberRegistry.Listener {
    * counts this member as a voter until that peer applies the removal.
    */
   private void leaveOnceReplaced() {
-    if (stopped || departed.isDone()) {
-      return;
-    }
-    long leader = memberStatus.leadership().leader();
-    if (sharesLog || (leader != 0 && leader != options.memberId())) {
+    long leader = context.memberStatus().leadership().leader();
+    if (sharesLog || (leader != 0 && leader != self)) {
       departed.complete(Departure.REMOVED);
-      return;
-    }
-    if (leader == 0) {
-      var _ = ask(_ -> true, true);
-    }
-    leaveLater();
-  }
-
-  private void checkAfter(long nanos) {
-    var _ = scheduler.after(nanos, lane, this::check);
-  }
-
-  private void checkForTakeover() {
-    if (!stopped) {
-      var _ = ask(member -> !isConnected(member.id()), false);
+    } else {
+      check(leader == 0);
+      later(LINGER_NANOS, this::leaveOnceReplaced);
     }
   }
 
-  private void check() {
-    if (stopped || departed.isDone()) {
-      return;
+  private void checkRegularly() {
+    check(context.memberStatus().leadership().leader() == 0 && !isAcceptedByMajority());
+    later(askAfterNanos, this::checkRegularly);
+  }
+
+  private void check(boolean isAlone) {
+    if (!replays) {
+      var _ = ask(isAlone);
     }
-    boolean isAlone = memberStatus.leadership().leader() == 0 && !isAcceptedByMajority();
-    var _ = ask(member -> isAlone || !isConnected(member.id()), isAlone);
-    checkAfter(askAfterNanos);
+  }
+
+  private void later(long nanos, Runnable task) {
+    Runnable unlessOver =
+        () -> {
+          if (!stopped && !departed.isDone()) {
+            task.run();
+          }
+        };
+    var _ = context.scheduler().after(nanos, lane, unlessOver);
   }
 
   /**
@@ -184,67 +207,88 @@ public final class RemovalDetector implements MemberRegistry.Listener {
    * then decides. A single peer may run on the directory of a former cluster with the same ID.
    */
   private boolean isAcceptedByMajority() {
-    List<Member> voters = members.membership().voters();
-    long accepting =
-        voters.stream()
-            .map(Member::id)
-            .filter(id -> id == options.memberId() || isConnected(id))
-            .count();
-    return accepting > voters.size() / 2;
+    List<Member> voters = description.get().membership().voters();
+    return voters.stream().filter(voter -> voter.id() == self || isConnected(voter)).count()
+        > voters.size() / 2;
   }
 
-  private boolean isConnected(long member) {
-    return network.connectedNanos(member) != PeerNetwork.DISCONNECTED;
+  private boolean isConnected(Member member) {
+    return network.connectedNanos(member.id()) != PeerNetwork.DISCONNECTED;
   }
 
   /**
-   * Asks some of the other members. A failed request does not show that this member was removed.
+   * Asks the peers that are not connected, or have refused this member. A failed request does not
+   * show that this member was removed.
    *
-   * @param trustsIds whether a removal counts although it does not name this data directory
+   * @param isAlone whether all peers are asked, and a removal need not name this data directory
    */
-  private CompletableFuture<Survey> ask(Predicate<Member> whom, boolean trustsIds) {
-    Membership known = members.membership();
-    List<String> urls =
-        (known.members().isEmpty() ? options.cluster().joinedMembers() : known.members())
+  private CompletableFuture<Survey> ask(boolean isAlone) {
+    ClusterDescription own = description.get();
+    List<Long> refusers = refusers();
+    if (own.membership().isRemoved(self)) {
+      resume(refusers);
+    }
+    List<Member> known = own.membership().members();
+    Stream<String> current =
+        (known.isEmpty() ? context.options().cluster().joinedMembers() : known)
             .stream()
-                .filter(member -> member.id() != options.memberId() && whom.test(member))
-                .flatMap(member -> member.peerUrls().stream())
-                .toList();
+                .filter(member -> member.id() != self)
+                .filter(member -> isAlone || !isConnected(member) || refusers.contains(member.id()))
+                .flatMap(member -> member.peerUrls().stream());
+    if (known.isEmpty()) {
+      current = Stream.concat(current, contacts.stream());
+    }
     Stream<String> former =
-        members.forcedRemovals().values().stream()
+        own.forcedRemovals().values().stream()
             .map(ForcedRemoval::peerUrl)
-            .filter(url -> known.members().stream().noneMatch(own -> own.peerUrls().contains(url)));
-    return Survey.of(
-        network,
-        Stream.concat(urls.stream(), former).distinct().toList(),
-        askAfterNanos,
-        peer -> judge(peer, trustsIds));
+            .filter(url -> known.stream().noneMatch(member -> member.peerUrls().contains(url)));
+    List<String> urls = Stream.concat(current, former).filter(_ -> !sharesLog).distinct().toList();
+    return Survey.of(network, urls, askAfterNanos, peer -> judge(peer, isAlone, refusers))
+        .whenComplete((survey, _) -> rivals.update(survey.findUrls(own::isRivalOf)));
   }
 
-  private void judge(ClusterDescription peer, boolean trustsIds) {
-    if (peer.clusterId() != options.clusterId()) {
+  /** Judges a response to a request that was made after {@code refusers} refused this member. */
+  private void judge(ClusterDescription peer, boolean isAlone, List<Long> refusers) {
+    ClusterDescription own = description.get();
+    if (peer.clusterId() != own.clusterId()) {
       return;
     }
-    long takeover = ForcedRemoval.findLatest(members.forcedRemovals());
-    if (takeover != 0 && !peer.membership().isRemoved(takeover)) {
-      // The peer's history lacks this one's takeover. The later one is the operator's last choice.
-      if (ForcedRemoval.findLatest(peer.forcedRemovals()) > takeover) {
-        departed.complete(Departure.FORKED);
-      }
-      return;
-    }
-    if (!peer.membership().isRemoved(options.memberId())) {
-      return;
-    }
-    ForcedRemoval forced = peer.forcedRemovals().get(options.memberId());
-    if (forced != null && forced.incarnation() == incarnation) {
+    // The verdict of a former member, or of another history, does not bind this one.
+    boolean isRemoved =
+        peer.membership().isRemoved(self)
+            && peer.includesTakeoversOf(own)
+            && !own.membership().isRemoved(peer.memberId());
+    ForcedRemoval forced = isRemoved ? peer.forcedRemovals().get(self) : null;
+    boolean hasRefused = refusers.contains(peer.memberId());
+    if (own.yieldsTo(peer)) {
+      giveWay(peer, Departure.FORKED);
+    } else if (forced != null
+        && (forced.incarnation() == incarnation
+            || (forced.incarnation() == 0 && (isAlone || hasRefused)))) {
       State state = context.statePublisher().state();
       long committed =
           Math.max(state.appliedIndex(), context.consensus().status().committedIndex());
       boolean isKept = forced.keeps(new Position(state.appliedTerm(), committed));
-      departed.complete(isKept ? Departure.SUPERSEDED : Departure.FORKED);
-    } else if (trustsIds) {
+      giveWay(peer, isKept ? Departure.SUPERSEDED : Departure.FORKED);
+    } else if (isRemoved && isAlone) {
       departed.complete(Departure.REMOVED);
+    } else if (isRemoved && forced == null) {
+      resume(refusers);
+    } else if (hasRefused && peer.standing().filter(Standing::replays).isEmpty()) {
+      resume(List.of(peer.memberId()));
     }
+  }
+
+  /** The abstention comes first, because the process may end before it records the departure. */
+  private void giveWay(ClusterDescription peer, Departure how) {
+    var _ =
+        engine
+            .map(able -> able.abstain(peer.memberId()))
+            .orElseGet(CompletableFuture::allOf)
+            .whenComplete((_, _) -> departed.complete(how));
+  }
+
+  private void resume(List<Long> peers) {
+    engine.filter(_ -> !departed.isDone()).ifPresent(able -> peers.forEach(able::resume));
   }
 }

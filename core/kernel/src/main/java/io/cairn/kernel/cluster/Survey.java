@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The result of asking several peer URLs for their cluster description.
@@ -87,6 +88,13 @@ public record Survey(Map<String, ClusterDescription> descriptions, Map<String, S
   /** Records that a request to {@code url} has failed. */
   void failed(String url, Throwable failure) {
     failures.put(url, String.valueOf(StoreFutures.cause(failure).getMessage()));
+  }
+
+  /** The URLs whose responses meet {@code condition}. */
+  List<String> findUrls(Predicate<ClusterDescription> condition) {
+    return descriptions.keySet().stream()
+        .filter(url -> condition.test(descriptions.get(url)))
+        .toList();
   }
 
   /**

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.cluster;
 
+import io.cairn.kernel.cluster.ClusterDescription.Standing;
 import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.ForcibleConsensus.Position;
 import io.cairn.spi.consensus.ForcibleConsensus.StoredLog;
@@ -21,18 +22,22 @@ import java.util.stream.Stream;
 public final class Takeover {
   /** What a member without a leader tells its operator. */
   public static final String ADVICE =
-      "If too many members are lost for good, start a remaining one with --force-new-cluster; if it"
-          + " has that option already, first start it without. See 'The majority is lost' in the"
-          + " manual";
+      "If too many members are lost for good, or all have new addresses, start a remaining one with"
+          + " --force-new-cluster; if it has that option already, first start it without. See 'The"
+          + " majority is lost' in the manual";
 
   private final long clusterId;
   private final long self;
   private final long attempt;
   private final long number;
   private final StoredLog log;
+  private final MemberRegistry registry = new MemberRegistry();
 
   /** The last committed membership, and those that the later entries produce. */
   private final List<Membership> memberships = new ArrayList<>();
+
+  /** Whether a voter has responded at its registered URL. Otherwise no voters find each other. */
+  private boolean canConnect;
 
   /**
    * Prepares the takeover of a member that has not started.
@@ -50,18 +55,17 @@ public final class Takeover {
     this.self = self;
     this.attempt = attempt;
     this.log = log;
-    MemberRegistry registry = new MemberRegistry();
     registry.replaceWith(applied);
-    log.committed().forEach(change -> replay(registry, change));
+    log.committed().forEach(this::replay);
     memberships.add(registry.membership());
-    log.uncommitted().forEach(change -> memberships.add(replay(registry, change)));
+    log.uncommitted().forEach(change -> memberships.add(replay(change)));
     // The random part tells apart two takeovers of the same millisecond.
     this.number =
         Math.max(ForcedRemoval.findLatest(registry.forcedRemovals()) + 1, wallMillis * 1000)
             + Math.floorMod(attempt, 1000);
   }
 
-  private static Membership replay(MemberRegistry registry, ConfigurationChange change) {
+  private Membership replay(ConfigurationChange change) {
     var _ = registry.apply(change, new ArrayList<>());
     return registry.membership();
   }
@@ -104,18 +108,32 @@ public final class Takeover {
   }
 
   ClusterDescription describe(boolean isDecided) {
-    return new ClusterDescription(clusterId, self, memberships.getLast(), JoinMode.MANUAL)
-        .with(new ClusterDescription.Standing(log.end(), isDecided, attempt));
+    var standing = new Standing(log.end(), isDecided, attempt, true, false);
+    return new ClusterDescription(
+        clusterId,
+        self,
+        memberships.getLast(),
+        JoinMode.MANUAL,
+        Optional.of(standing),
+        registry.forcedRemovals());
+  }
+
+  /** Notes where a process has responded, which may be this one. */
+  void heard(String url, ClusterDescription peer) {
+    canConnect |=
+        peer.clusterId() == clusterId
+            && memberships.getLast().voters().stream()
+                .anyMatch(voter -> voter.id() == peer.memberId() && voter.peerUrls().contains(url));
   }
 
   /** Whether a response comes from another process with data of this cluster. */
   boolean counts(ClusterDescription peer) {
     return peer.clusterId() == clusterId
-        && attemptOf(peer) != attempt
+        && peer.attempt() != attempt
         && peer.membership()
             .findMember(peer.memberId())
             // A peer that is being forced has not applied its log, so it may not show its URLs.
-            .filter(member -> attemptOf(peer) != 0 || !member.clientUrls().isEmpty())
+            .filter(member -> peer.attempt() != 0 || !member.clientUrls().isEmpty())
             .isPresent();
   }
 
@@ -132,28 +150,27 @@ public final class Takeover {
 
   /** Returns why this member must not take over, given the last response of each peer. */
   public Optional<String> findObjection(Collection<ClusterDescription> peers) {
-    Optional<String> leader =
-        peers.stream()
-            .filter(
-                peer -> peer.standing().map(ClusterDescription.Standing::hasLeader).orElse(true))
-            .map(peer ->
-                peer.standing().isPresent()
-                    ? "member %s has a leader, so the cluster needs no takeover"
-                        .formatted(shown(peer))
-                    : "member %s runs a release that cannot say whether it has a leader; stop it"
-                        .formatted(shown(peer)))
-            .findFirst();
-    return leader.or(() -> findMajority(peers)).or(() -> findBetter(peers));
+    return peers.stream()
+        .filter(peer -> peer.standing().map(Standing::hasLeader).orElse(true))
+        .map(peer ->
+            "member %s has a leader, so the cluster needs no takeover".formatted(shown(peer)))
+        .findFirst()
+        .or(() -> findMajority(peers))
+        .or(() -> findBetter(peers));
   }
 
+  /** Only members that can take part in an election count. */
   private Optional<String> findMajority(Collection<ClusterDescription> peers) {
-    List<ClusterDescription> running = peers.stream().filter(peer -> attemptOf(peer) == 0).toList();
+    List<ClusterDescription> able =
+        peers.stream().filter(peer -> peer.attempt() == 0 && !peer.abstains()).toList();
     Membership last = memberships.getLast();
-    int present = countVoters(last, running);
-    return 2 * present > last.voters().size() && present > countVoters(last, List.of())
+    int own = countVoters(last, List.of());
+    int others = countVoters(last, able) - own;
+    int votes = log.isRejected() ? others : others + own;
+    return canConnect && others > 0 && 2 * votes > last.voters().size()
         ? Optional.of(
             "a majority of the voters is available with %s, so the cluster needs no takeover"
-                .formatted(running.stream().map(Takeover::shown).collect(Collectors.joining(", "))))
+                .formatted(able.stream().map(Takeover::shown).collect(Collectors.joining(", "))))
         : Optional.empty();
   }
 
@@ -165,7 +182,7 @@ public final class Takeover {
             "member %s has a newer log (index %d against %d); force that member instead"
                 .formatted(shown(peer), end.index(), log.end().index()));
       }
-      if (attemptOf(peer) != 0 && !outranks(peer)) {
+      if (peer.attempt() != 0 && !outranks(peer)) {
         return Optional.of("member %s is taking over".formatted(shown(peer)));
       }
     }
@@ -184,10 +201,6 @@ public final class Takeover {
             .map(Member::id)
             .filter(id -> id == self || peers.stream().anyMatch(peer -> peer.memberId() == id))
             .count();
-  }
-
-  private static long attemptOf(ClusterDescription peer) {
-    return peer.standing().map(ClusterDescription.Standing::attempt).orElse(0L);
   }
 
   private static String shown(ClusterDescription peer) {

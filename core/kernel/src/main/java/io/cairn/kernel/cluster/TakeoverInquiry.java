@@ -65,6 +65,7 @@ public final class TakeoverInquiry {
 
   private void decide(Survey survey) {
     Map<String, ClusterDescription> responses = survey.running();
+    responses.forEach(takeover::heard);
     responses.values().removeIf(peer -> !takeover.counts(peer));
     lastResponses.putAll(responses);
     boolean mayLoseLeader =

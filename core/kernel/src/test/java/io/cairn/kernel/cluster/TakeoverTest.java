@@ -3,6 +3,7 @@ package io.cairn.kernel.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.kernel.cluster.ClusterDescription.Standing;
 import io.cairn.kernel.command.Command;
 import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.ForcibleConsensus.Position;
@@ -10,6 +11,8 @@ import io.cairn.spi.consensus.ForcibleConsensus.StoredLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Member 1 is forced. */
@@ -31,7 +34,13 @@ final class TakeoverTest {
     for (long id = 1; id <= voters; id++) {
       start(id, false);
     }
-    var log = new StoredLog(END, List.of(), List.of(uncommitted), Map.of(2L, 22L), false);
+    Takeover takeover = prepare(false, uncommitted);
+    takeover.heard("http://m1", takeover.describe(false));
+    return takeover;
+  }
+
+  private Takeover prepare(boolean isRejected, ConfigurationChange... uncommitted) {
+    var log = new StoredLog(END, List.of(), List.of(uncommitted), Map.of(2L, 22L), isRejected);
     return new Takeover(CLUSTER, 1, ATTEMPT, 5, registry, log);
   }
 
@@ -40,7 +49,12 @@ final class TakeoverTest {
   }
 
   private ClusterDescription peer(long id, Position end, boolean hasLeader, long attempt) {
-    return silent(id).with(new ClusterDescription.Standing(end, hasLeader, attempt));
+    return peer(id, new Standing(end, hasLeader, attempt, false, false));
+  }
+
+  private ClusterDescription peer(long id, Standing standing) {
+    return new ClusterDescription(
+        CLUSTER, id, registry.membership(), JoinMode.MANUAL, Optional.of(standing), Map.of());
   }
 
   @Test
@@ -60,6 +74,91 @@ final class TakeoverTest {
   void majorityThatIsBetweenLeadersIsAnObjection() {
     assertThat(among(3).findObjection(List.of(peer(2, END, false, 0))).orElseThrow())
         .contains("majority");
+  }
+
+  @Test
+  void majorityAtUnregisteredAddressesIsNoObjection() {
+    var _ = among(3);
+    Takeover takeover = prepare(false);
+    ClusterDescription moved = peer(2, END, false, 0);
+
+    takeover.heard("http://elsewhere", moved);
+    Optional<String> allMoved = takeover.findObjection(List.of(moved));
+    takeover.heard("http://m1", takeover.describe(false));
+
+    assertThat(allMoved).isEmpty();
+    assertThat(takeover.findObjection(List.of(moved))).as("m2 can dial m1").isPresent();
+  }
+
+  @Test
+  void membersThatDoNotVoteCompleteNoMajority() {
+    Takeover takeover = among(3);
+    ClusterDescription abstaining = peer(2, new Standing(END, false, 0, false, true));
+    assertThat(takeover.findObjection(List.of(abstaining))).isEmpty();
+
+    Takeover ofRefusedMember = prepare(true);
+    ClusterDescription voting = peer(2, END, false, 0);
+    ofRefusedMember.heard("http://m2", voting);
+
+    assertThat(ofRefusedMember.findObjection(List.of(voting))).isEmpty();
+    assertThat(ofRefusedMember.findObjection(List.of(voting, peer(3, END, false, 0)))).isPresent();
+  }
+
+  @Test
+  void repeatedTakeoverDescribesTheRemovalsOfTheFirst() {
+    ConfigurationChange[] first = among(2).changes().toArray(ConfigurationChange[]::new);
+
+    ClusterDescription described =
+        ClusterDescription.decode(prepare(false, first).describe(false).encode());
+
+    assertThat(described.standing()).contains(new Standing(END, false, ATTEMPT, true, false));
+    assertThat(described.forcedRemovals()).containsKey(2L);
+  }
+
+  @Test
+  void laterTakeoverWinsUnlessTheOtherClusterHasMovedOn() {
+    var _ = among(2);
+    ClusterDescription earlier = afterTakeover(1, 100);
+    ClusterDescription later = afterTakeover(2, 200);
+    ClusterDescription grown = afterTakeover(1, 100, add(3));
+    ClusterDescription shrunk = afterTakeover(1, 100, add(3), MemberChange.remove(3));
+    ClusterDescription laterGrown = afterTakeover(2, 200, add(4));
+
+    assertThat(loserOf(earlier, later)).containsExactly(earlier);
+    assertThat(loserOf(grown, later)).containsExactly(later);
+    assertThat(loserOf(shrunk, later)).containsExactly(later);
+    assertThat(loserOf(earlier, laterGrown)).containsExactly(earlier);
+    assertThat(loserOf(grown, laterGrown)).isEmpty();
+    assertThat(grown.isRivalOf(laterGrown)).isTrue();
+    assertThat(grown.isRivalOf(earlier)).isFalse();
+  }
+
+  private static MemberChange add(long id) {
+    return MemberChange.add(id, List.of("http://m" + id), false, 0);
+  }
+
+  private static List<ClusterDescription> loserOf(
+      ClusterDescription one, ClusterDescription other) {
+    return Stream.of(one, other)
+        .filter(each -> each.yieldsTo(each.equals(one) ? other : one))
+        .toList();
+  }
+
+  private ClusterDescription afterTakeover(long self, long millis, MemberChange... later) {
+    var log = new StoredLog(END, List.of(), List.of(), Map.of(), false);
+    MemberRegistry history = new MemberRegistry();
+    history.replaceWith(registry);
+    Stream.concat(
+            new Takeover(CLUSTER, self, ATTEMPT, millis, registry, log).changes().stream(),
+            Stream.of(later).map(MemberChange::encode))
+        .forEach(change -> assertThat(history.apply(change, new ArrayList<>())).isNull());
+    return new ClusterDescription(
+        CLUSTER,
+        self,
+        history.membership(),
+        JoinMode.MANUAL,
+        Optional.empty(),
+        history.forcedRemovals());
   }
 
   @Test

@@ -262,6 +262,23 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: 'cairn_rival_members{instance="m1"}'
+        values: '0x4 1x10'
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: CairnRivalCluster
+      - eval_time: 8m
+        alertname: CairnRivalCluster
+        exp_alerts:
+          - exp_labels:
+              instance: m1
+              severity: critical
+            exp_annotations:
+              summary: m1 has found a second cluster that has split from its own
+              action: Its log has the URLs. Stop the cluster whose data you do not keep.
+
+  - interval: 1m
+    input_series:
       - series: 'cairn_repairs_last_day{instance="m1",kind="rebuild"}'
         values: '1x20'
       - series: 'cairn_repairs_last_day{instance="m1",kind="rejoin"}'

@@ -5,6 +5,7 @@ import io.cairn.kernel.command.Command;
 import io.cairn.kernel.command.CommandCodec;
 import io.cairn.simulator.check.RaftDecisions;
 import io.cairn.simulator.parts.CoreInside;
+import io.cairn.spi.consensus.AbstainingConsensus;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.CommittedEntry;
 import io.cairn.spi.consensus.Configuration;
@@ -57,6 +58,8 @@ sealed class ObservedConsensus implements Consensus {
   static ObservedConsensus of(Consensus engine, SimulatedMember member, SimulatedCluster cluster) {
     return switch (engine) {
       case SharedLogConsensus shared -> new OnSharedLog(shared, member, cluster);
+      case QuorumConsensus quorum when engine instanceof AbstainingConsensus able ->
+          new Abstaining(quorum, able, member, cluster);
       case QuorumConsensus quorum -> new InQuorum(quorum, member, cluster);
       default -> new ObservedConsensus(engine, member, cluster);
     };
@@ -186,7 +189,7 @@ sealed class ObservedConsensus implements Consensus {
     consensus.stop();
   }
 
-  private static final class InQuorum extends ObservedConsensus implements QuorumConsensus {
+  private static sealed class InQuorum extends ObservedConsensus implements QuorumConsensus {
     private final QuorumConsensus quorum;
 
     InQuorum(QuorumConsensus quorum, SimulatedMember member, SimulatedCluster cluster) {
@@ -203,6 +206,39 @@ sealed class ObservedConsensus implements Consensus {
     @Override
     public void whenLogIsLost(Predicate<ConsensusException> takesOver) {
       quorum.whenLogIsLost(takesOver);
+    }
+  }
+
+  private static final class Abstaining extends InQuorum implements AbstainingConsensus {
+    private final AbstainingConsensus able;
+
+    Abstaining(
+        QuorumConsensus quorum,
+        AbstainingConsensus able,
+        SimulatedMember member,
+        SimulatedCluster cluster) {
+      super(quorum, member, cluster);
+      this.able = able;
+    }
+
+    @Override
+    public void whenAbstaining(Runnable listener) {
+      able.whenAbstaining(listener);
+    }
+
+    @Override
+    public List<Long> abstainsFor() {
+      return able.abstainsFor();
+    }
+
+    @Override
+    public CompletionStage<Void> abstain(long peer) {
+      return able.abstain(peer);
+    }
+
+    @Override
+    public void resume(long peer) {
+      able.resume(peer);
     }
   }
 

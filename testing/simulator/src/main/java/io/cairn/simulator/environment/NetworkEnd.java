@@ -82,6 +82,7 @@ public final class NetworkEnd extends PeerEndpoint implements MemberNetwork {
   private final Set<Long> ignoredRefusals = new TreeSet<>();
   private @Nullable Bytes earlyDescription;
   private UnaryOperator<Bytes> descriptionFilter = UnaryOperator.identity();
+  private Runnable onRemoval = () -> {};
 
   /** The number of the machine, which selects the links. */
   long host;
@@ -228,10 +229,17 @@ public final class NetworkEnd extends PeerEndpoint implements MemberNetwork {
       life.enter(() -> {
         if (refusal.refusal() == Refusal.UNWELCOME) {
           refusedBy.add(by.self);
+        } else if (refusal.refusal() == Refusal.REMOVED) {
+          onRemoval.run();
         }
         observer.refused(by.self, refusal.refusal(), refusal.reason());
       });
     }
+  }
+
+  /** Runs {@code action} whenever this process learns that a peer refuses it as removed. */
+  public void whenRefusedAsRemoved(Runnable action) {
+    onRemoval = action;
   }
 
   /**

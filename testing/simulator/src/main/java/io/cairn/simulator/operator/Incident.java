@@ -25,6 +25,8 @@ public enum Incident {
   LOST_LOG,
   /** At least half of the voters are lost, and return. The operator may force the wrong member. */
   LOST_SIDE,
+  /** After a takeover, machines are killed, started and forced at any moment. */
+  CONTESTED_TAKEOVER,
   /** A member of a healthy cluster starts with {@code --force-new-cluster}. */
   NEEDLESS_FORCE,
   /** An older copy of a directory completes a majority. */
@@ -47,7 +49,7 @@ public enum Incident {
     return switch (this) {
       case LOST_DISK, OLDER_COPY -> sharesLog || members >= 3;
       case FORMER_VOLUME, SWAPPED_ADDRESSES, DIVERGENCE -> members >= 3;
-      case LOST_SIDE, NEEDLESS_FORCE -> !sharesLog && members >= 2;
+      case LOST_SIDE, CONTESTED_TAKEOVER, NEEDLESS_FORCE -> !sharesLog && members >= 2;
       case FORK -> !sharesLog && members == 3;
       case DISPUTE -> members == 2;
       case DATABASE_TURNED_BACK, SET_UP_POSTGRES -> sharesLog;

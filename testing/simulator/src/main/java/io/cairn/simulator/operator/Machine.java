@@ -86,6 +86,9 @@ final class Machine implements SimulatedServer.Owner {
   /** Whether the incident gives this member a reason to stop or to repair itself (V2). */
   boolean isSuspect;
 
+  /** Runs when a peer refuses the process as removed. */
+  Runnable whenRefusedAsRemoved = () -> {};
+
   private final Site site;
   private @Nullable Running running;
   private EventQueue.@Nullable Event nextStart;
@@ -114,6 +117,19 @@ final class Machine implements SimulatedServer.Owner {
 
   boolean leads() {
     return isServing && kernel().memberStatus().leadership().self();
+  }
+
+  /** Whether the process leads under one of these ids, even if it does not serve yet. */
+  boolean leadsAs(List<Long> ids) {
+    return kernel != null
+        && !hasGivenUp
+        && kernel.memberStatus().leadership().self()
+        && ids.contains(kernel.memberStatus().memberId());
+  }
+
+  /** Whether the operator has killed the process. */
+  boolean isDown() {
+    return running == null;
   }
 
   boolean hasGivenUp() {
@@ -246,6 +262,7 @@ final class Machine implements SimulatedServer.Owner {
             site.network.attach(number, url, life),
             new SimulatedServer(this, options(), site.knobs, site.reached, newRng()));
     running = next;
+    next.network().whenRefusedAsRemoved(() -> whenRefusedAsRemoved.run());
     timeline = "";
     repairs = !flags.contains(Flag.NO_AUTO_REPAIR);
     if (site.isStormy() && site.oneIn(2)) {

@@ -83,6 +83,7 @@ public final class Operator implements AutoCloseable {
       case ARCHIVE_OUTAGE -> mishaps.interruptArchive();
       case LOST_LOG -> disasters.loseLog(before);
       case LOST_SIDE -> takeovers.loseSide();
+      case CONTESTED_TAKEOVER -> new ContestedTakeover(site, remedies, disasters).run();
       case NEEDLESS_FORCE -> takeovers.forceHealthyMember();
       case FORK -> takeovers.forkHistory();
       case DISPUTE -> disasters.dispute();

@@ -70,8 +70,8 @@ final class Takeovers {
         site.fail("V1", winner + " misjudges the loss: " + winner.describe());
       }
       site.reached.count(isWhole ? "takeovers without loss" : "takeovers with loss");
-      if (survivors.size() > 1) {
-        // A survivor that was left running can help the returning side, until it asks the winner.
+      if (returnsEarly) {
+        // A majority that has returned before the takeover goes on until it reaches the winner.
         site.pass(3_000L + site.knobs.electionMillis());
       }
       site.ledger.continueAt(winner, isWhole ? Long.MAX_VALUE : 0);

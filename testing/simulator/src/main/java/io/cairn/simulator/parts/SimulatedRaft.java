@@ -9,6 +9,7 @@ import io.cairn.consensusraft.runtime.RaftPlugin;
 import io.cairn.consensusraft.runtime.RaftSizes;
 import io.cairn.consensusraft.wal.WalOptions;
 import io.cairn.environment.GivenSettings;
+import io.cairn.spi.consensus.AbstainingConsensus;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.ConsensusException;
@@ -30,7 +31,8 @@ import java.util.function.Supplier;
  * KnownLog} and {@code CoreInside}.
  */
 @ThreadSafe
-final class SimulatedRaft implements QuorumConsensus, ForcibleConsensus, KnownLog, CoreInside {
+final class SimulatedRaft
+    implements QuorumConsensus, ForcibleConsensus, AbstainingConsensus, KnownLog, CoreInside {
   /** The number of log segments that are kept for followers. */
   private static final long SEGMENTS_FOR_OTHERS = 2;
 
@@ -101,6 +103,26 @@ final class SimulatedRaft implements QuorumConsensus, ForcibleConsensus, KnownLo
   @Override
   public Position logEnd() {
     return raft.logEnd();
+  }
+
+  @Override
+  public void whenAbstaining(Runnable listener) {
+    raft.whenAbstaining(listener);
+  }
+
+  @Override
+  public List<Long> abstainsFor() {
+    return raft.abstainsFor();
+  }
+
+  @Override
+  public CompletionStage<Void> abstain(long peer) {
+    return raft.abstain(peer);
+  }
+
+  @Override
+  public void resume(long peer) {
+    raft.resume(peer);
   }
 
   @Override
