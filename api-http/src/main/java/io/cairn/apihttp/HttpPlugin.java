@@ -52,7 +52,7 @@ public final class HttpPlugin implements ExtensionPlugin {
                 WORDS,
                 "",
                 "Host names that HTTP requests without TLS may use, besides the members' own.")
-            .protecting(Protection.STRICT.allowingEmpty()));
+            .protecting(Protection.REPLACEABLE.allowingEmpty()));
   }
 
   @Override

@@ -25,7 +25,7 @@ public final class S3ArchivePlugin implements ArchivePlugin {
   static final String CA_FILE = "archive-s3-ca-file";
   static final String SSE = "archive-s3-sse";
   static final String KMS_KEY = "archive-s3-sse-kms-key-id";
-  private static final Protection OF_ARCHIVE = Protection.STRICT.onlyWith("archive-url");
+  private static final Protection OF_ARCHIVE = Protection.REPLACEABLE.onlyWith("archive-url");
 
   /** Called by distributions and by the service loader. */
   public S3ArchivePlugin() {}

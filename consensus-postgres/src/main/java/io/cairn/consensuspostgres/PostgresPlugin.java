@@ -55,7 +55,7 @@ public final class PostgresPlugin implements SeedableLogPlugin {
                     + " postgresql://user@host:port,host:port/database.")
             .asSecret(),
         Option.of(SCHEMA, Option.Type.TEXT, "cairn", "The schema of this store in the database.")
-            .protecting(Protection.STRICT.onlyWith(URL)),
+            .protecting(Protection.REPLACEABLE.onlyWith(URL)),
         Option.text(
             PASSWORD_FILE, "A file with the database password; otherwise PGPASSWORD applies."),
         Option.flag(

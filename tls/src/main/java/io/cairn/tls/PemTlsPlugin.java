@@ -17,7 +17,7 @@ public final class PemTlsPlugin implements TlsPlugin {
       "unlike etcd's gateway, this member never connects to itself";
 
   /** etcd's sample file and Bitnami's image leave options empty, and NixOS writes false so. */
-  private static final Protection OPTIONAL = Protection.STRICT.allowingEmpty();
+  private static final Protection OPTIONAL = Protection.REPLACEABLE.allowingEmpty();
 
   @Override
   public PluginDescriptor descriptor() {
@@ -98,7 +98,7 @@ public final class PemTlsPlugin implements TlsPlugin {
         names.add(side + first + last);
       }
     }
-    return Protection.STRICT
+    return Protection.REPLACEABLE
         .alsoCalled(names.toArray(String[]::new))
         .onlyWith(side + "cert-file", side + "auto-tls")
         .orElse(side + "client-cert-auth");

@@ -44,21 +44,21 @@ public final class AuthOptions {
         Option.number("bcrypt-cost", COST_DEFAULT, "Cost of hashing a password, 4 to 31."),
         Option.number("auth-token-ttl", 300, "Seconds for which an idle token is valid."),
         Option.text(ISSUER, "OpenID Connect issuer whose tokens are accepted.")
-            .protecting(Protection.STRICT.asLogin().alsoCalled("oidc-issuer", "oidc-url"))
+            .protecting(Protection.REPLACEABLE.asLogin().alsoCalled("oidc-issuer", "oidc-url"))
             .sameOnAllMembers(),
         Option.text("oidc-client-id", "Audience that the issuer's tokens must name.")
             .sameOnAllMembers(),
         Option.text(
             "oidc-keys", "URL or file of the issuer's keys, if it has no discovery document."),
         Option.text("oidc-ca-file", "CAs that sign the issuer's certificate.")
-            .protecting(Protection.STRICT.onlyWith(ISSUER)),
+            .protecting(Protection.REPLACEABLE.onlyWith(ISSUER)),
         Option.of("oidc-username-claim", TEXT, "sub", "Claim that names the user.")
             .sameOnAllMembers(),
         Option.of("oidc-username-prefix", TEXT, "oidc:", "Prefix added to the user's name.")
             .sameOnAllMembers(),
         Option.text("oidc-roles-claim", "Claim that names the user's roles.").sameOnAllMembers(),
         Option.text("oidc-roles-prefix", "Prefix added to the name of each role.")
-            .protecting(Protection.STRICT.allowingEmpty())
+            .protecting(Protection.REPLACEABLE.allowingEmpty())
             .sameOnAllMembers(),
         Option.text("oidc-admin-role", "Value of the roles claim that grants the role root.")
             .sameOnAllMembers());

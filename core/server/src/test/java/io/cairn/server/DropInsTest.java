@@ -114,8 +114,12 @@ final class DropInsTest {
       Files.writeString(file, directory + keys);
       assertLost(withFile, Map.of());
     }
-    Files.writeString(file, directory);
-    assertLost(withFile, Map.of("ETCD_CLAY_KEY_FILE", "k"));
+    for (String keys : List.of("", "clay-key-file: other")) {
+      Files.writeString(file, directory + keys);
+      assertLost(withFile, Map.of("ETCD_CLAY_KEY_FILE", "k"));
+    }
+    assertThat(configure(withFile, Map.of("ETCD_CLAY_KEY_FILE", "other")).text("clay-key-file"))
+        .isEqualTo("other");
   }
 
   private static void assertLost(List<String> flags, Map<String, String> environment) {

@@ -29,7 +29,7 @@ public record AuditOptions(
 
   private static final Flag<String> FILE =
       SECTION.protecting(
-          Protection.STRICT.alsoCalled(
+          Protection.REPLACEABLE.alsoCalled(
               "audit",
               "audit-file",
               "audit-path",
@@ -43,12 +43,12 @@ public record AuditOptions(
           SECTION.text("audit-log", "", "File that records each administrative call and login."));
   private static final Flag<List<String>> WRITES =
       SECTION.protecting(
-          Protection.STRICT.alsoCalled("audit-writes").allowingEmpty(),
+          Protection.REPLACEABLE.alsoCalled("audit-writes").allowingEmpty(),
           SECTION.words(
               "audit-log-writes", "", "Prefixes whose writes are recorded; '*' for all."));
   private static final Flag<List<String>> READS =
       SECTION.protecting(
-          Protection.STRICT.alsoCalled("audit-reads").allowingEmpty(),
+          Protection.REPLACEABLE.alsoCalled("audit-reads").allowingEmpty(),
           SECTION.words("audit-log-reads", "", "Prefixes whose reads are recorded; '*' for all."));
   private static final Flag<Integer> MAX_SIZE =
       SECTION.count("audit-log-max-size", 100, "Megabytes at which the file is rotated.");

@@ -37,7 +37,7 @@ public final class ArchiveSettings {
               "Archive of all revisions: file:///directory or s3://bucket/prefix."));
   static final Flag<Optional<Path>> KEY_FILE =
       SECTION.protecting(
-          Protection.STRICT
+          Protection.REPLACEABLE
               .onlyWith(URL.name())
               .alsoCalled(
                   "ARCHIVE_KEY_FILE",
@@ -59,7 +59,7 @@ public final class ArchiveSettings {
               "File of encryption keys, one per line; the first is used for writing."));
   private static final Flag<Long> RETENTION =
       SECTION.protecting(
-          Protection.STRICT.onlyWith(URL.name()),
+          Protection.REPLACEABLE.onlyWith(URL.name()),
           SECTION.nanos(
               "archive-retention",
               "72h",

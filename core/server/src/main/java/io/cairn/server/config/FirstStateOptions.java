@@ -32,7 +32,7 @@ public record FirstStateOptions(String source, List<String> arguments, String id
               "A backup file, or 'archive', to restore once if no member has data."));
   private static final Flag<List<String>> ARGUMENTS =
       SECTION.protecting(
-          Protection.STRICT.allowingEmpty(),
+          Protection.REPLACEABLE.allowingEmpty(),
           SECTION.words(
               "initial-restore-options",
               "",
@@ -42,7 +42,7 @@ public record FirstStateOptions(String source, List<String> arguments, String id
           "initial-restore-id", "", "Any name; a new one allows the same restore once more.");
   public static final Flag<Boolean> REQUIRE_EMPTY_ARCHIVE =
       SECTION.protecting(
-          Protection.STRICT.allowingEmpty(),
+          Protection.REPLACEABLE.allowingEmpty(),
           SECTION.bool(
               "initial-require-empty-archive",
               true,

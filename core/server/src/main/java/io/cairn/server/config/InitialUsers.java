@@ -27,7 +27,7 @@ public final class InitialUsers {
 
   /** An empty value is refused later, and only if the store needs its users. */
   private static final Protection ANY =
-      Protection.STRICT
+      Protection.REPLACEABLE
           .orElse("initial-users-file", "root-password", "root-password-file")
           .allowingEmpty();
 

@@ -177,7 +177,7 @@ final class OptionTable {
         .or(() ->
             StandardPlugin.findOwner(name)
                 .filter(owner -> owner.protecting().contains(name))
-                .map(_ -> Option.text(name, "").protecting()))
+                .map(_ -> Option.text(name, "").protecting(Protection.REPLACEABLE)))
         .or(() -> Optional.ofNullable(byOtherName.get(NearestName.lettersOf(name))))
         .or(() -> Optional.ofNullable(NearestName.of(name, byName.keySet())).map(byName::get));
   }

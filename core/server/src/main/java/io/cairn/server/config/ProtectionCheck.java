@@ -40,8 +40,7 @@ record ProtectionCheck(OptionTable table, Map<String, String> given, ConfigError
               "'%s' is empty in %s, so it would protect nothing; give it a value, or remove it%s"
                   .formatted(option.name(), entry, hint(option, rules, true)));
         }
-      } else if (asks(option, entry.value())
-          && !isKept(option, rules, entry.value())
+      } else if (isLost(option, rules, entry.value())
           && (!isOtherName || isUndecided(option, rules))) {
         refuse(whyLost(entry, option.name()) + hint(option, rules, isOtherName));
       }
@@ -52,18 +51,24 @@ record ProtectionCheck(OptionTable table, Map<String, String> given, ConfigError
     }
   }
 
-  private static boolean asks(Option option, String value) {
-    return !value.isEmpty()
-        && (option.type() == Option.Type.BOOL || !value.equals("false"))
-        && !OptionValues.normalize(option, value).orElse(value).equals(option.defaultValue());
+  private boolean isLost(Option option, Protection rules, String value) {
+    if (value.isEmpty() || rules.alternatives().stream().anyMatch(this::isOn)) {
+      return false;
+    }
+    String wanted = OptionValues.normalize(option, value).orElse(value);
+    String kept = given.getOrDefault(option.name(), option.defaultValue());
+    if (!rules.mayBeReplaced()) {
+      return !wanted.equals(kept);
+    }
+    boolean losesWords =
+        option.type() == Option.Type.WORDS && !words(kept).containsAll(words(wanted));
+    return protects(option, wanted) && (!protects(option, kept) || losesWords);
   }
 
-  /** A file or a name may be replaced with another, but each word of a list counts. */
-  private boolean isKept(Option option, Protection rules, String value) {
-    String kept = text(option.name());
-    return rules.alternatives().stream().anyMatch(this::isOn)
-        || (asks(option, kept)
-            && (option.type() != Option.Type.WORDS || words(kept).containsAll(words(value))));
+  private static boolean protects(Option option, String value) {
+    return !value.isEmpty()
+        && (option.type() == Option.Type.BOOL || !value.equals("false"))
+        && !value.equals(option.defaultValue());
   }
 
   /** Whether the option is needed, and nothing says whether it is wanted. */

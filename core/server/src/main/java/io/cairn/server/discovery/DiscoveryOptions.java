@@ -35,7 +35,7 @@ public final class DiscoveryOptions {
       SECTION.nanos("discovery-keepalive-timeout", "6s", "Timeout of a ping.");
   private static final Flag<Boolean> PLAIN =
       SECTION.protecting(
-          Protection.STRICT.allowingEmpty(),
+          Protection.REPLACEABLE.allowingEmpty(),
           SECTION.bool("discovery-insecure-transport", true, "Connect without TLS."));
   private static final Flag<Boolean> SKIP_VERIFY =
       SECTION.bool("discovery-insecure-skip-tls-verify", false, "Accept any certificate.");
@@ -45,7 +45,7 @@ public final class DiscoveryOptions {
       SECTION.path("discovery-key", "Key of the client certificate.");
   private static final Flag<Optional<Path>> CA =
       SECTION.protecting(
-          Protection.STRICT.allowingEmpty(), SECTION.path("discovery-cacert", "Trusted CAs."));
+          Protection.REPLACEABLE.allowingEmpty(), SECTION.path("discovery-cacert", "Trusted CAs."));
   private static final Flag<String> USER =
       SECTION.secret("discovery-user", "User, or user:password.");
   private static final Flag<String> PASSWORD =

@@ -91,7 +91,7 @@ public final class OptionSection {
 
   /** Declares that an option of this section {@linkplain Option#protecting() protects data}. */
   public <T> Flag<T> protecting(Flag<T> flag) {
-    return protecting(Protection.STRICT, flag);
+    return protecting(Protection.REPLACEABLE, flag);
   }
 
   /** Like {@link #protecting(Flag)}, with other names or exceptions. */

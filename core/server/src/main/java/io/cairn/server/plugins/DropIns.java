@@ -34,7 +34,7 @@ public final class DropIns implements ExtensionPlugin {
   public List<Option> options() {
     return List.of(
         Option.text(OPTION, "Directory of plugin jars; if empty, 'plugins' in the installation.")
-            .protecting(Protection.STRICT.allowingEmpty()));
+            .protecting(Protection.REPLACEABLE.allowingEmpty()));
   }
 
   @Override
