@@ -67,8 +67,12 @@ interface ServerModule {
 
   @Provides
   @Singleton
-  static MetricRegistry metrics() {
-    return new MetricRegistry();
+  static MetricRegistry metrics(EventLog log) {
+    return new MetricRegistry((source, why) ->
+        log.warn(
+            "an invalid metric is not published; report this to the author of its plugin",
+            EventLog.field("part", source.getClass().getName()),
+            EventLog.field("error", why)));
   }
 
   @Provides

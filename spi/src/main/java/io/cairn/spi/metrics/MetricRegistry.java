@@ -2,16 +2,42 @@
 package io.cairn.spi.metrics;
 
 import io.cairn.spi.environment.ThreadSafe;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 
-/** All metric sources of one server, in the order in which the server's components were started. */
+/**
+ * All metric sources of one server. A metric that breaks M2 is dropped, and the others are kept.
+ * Cairn's own sources are collected first, so that a plugin cannot displace their metrics.
+ */
 @ThreadSafe
 public final class MetricRegistry {
-  private record Entry(MetricSource source, MetricSource wrapper) {}
+  /** Bounds the reports on a source that keeps making up names. */
+  private static final int REPORTS_PER_SOURCE_MAX = 32;
 
-  private final List<Entry> entries = new CopyOnWriteArrayList<>();
+  private record Entry(MetricSource source, MetricSource wrapper, Set<String> reported) {}
+
+  private final List<Entry> own = new CopyOnWriteArrayList<>();
+  private final List<Entry> foreign = new CopyOnWriteArrayList<>();
+  private final BiConsumer<MetricSource, String> dropped;
+
+  /** Creates a registry that does not report the metrics that it drops. */
+  public MetricRegistry() {
+    this((source, why) -> {});
+  }
+
+  /**
+   * Creates a registry that reports the metrics that it drops.
+   *
+   * @param dropped called once for each invalid metric, with its source and the reason
+   */
+  public MetricRegistry(BiConsumer<MetricSource, String> dropped) {
+    this.dropped = dropped;
+  }
 
   /** Registers {@code part} if it is a {@link MetricSource} and is not registered yet. */
   public void add(Object part) {
@@ -20,11 +46,21 @@ public final class MetricRegistry {
     }
   }
 
-  /** Registers {@code source} if it is not registered yet. It is called through {@code wrapper}. */
+  /**
+   * Registers {@code source} if it is not registered yet. It is called through {@code wrapper}. A
+   * source that is not Cairn's own is collected once in this call, to check its metrics.
+   */
   @SuppressWarnings("ReferenceEquality") // Equal sources may measure different components.
   public void add(MetricSource source, MetricSource wrapper) {
+    boolean isOwn = source.getClass().getName().startsWith("io.cairn.");
+    List<Entry> entries = isOwn ? own : foreign;
     if (entries.stream().noneMatch(each -> each.source() == source)) {
-      entries.add(new Entry(source, wrapper));
+      Entry entry = new Entry(source, wrapper, ConcurrentHashMap.newKeySet());
+      if (!isOwn) {
+        // A part may fail before it has started. A failure that lasts is reported by collect.
+        collect(entry, new NoSink(), new HashMap<>(), (same, failure) -> {});
+      }
+      entries.add(entry);
     }
   }
 
@@ -35,17 +71,47 @@ public final class MetricRegistry {
    *     wrapped in an exception. The values that the source had already reported are kept.
    */
   public void collect(MetricSink sink, BiConsumer<MetricSource, RuntimeException> failed) {
-    for (Entry entry : entries) {
-      MetricSource source = entry.source();
-      try {
-        entry.wrapper().collect(sink);
-      } catch (RuntimeException e) {
-        failed.accept(source, e);
-      } catch (Error e) {
-        // A source can throw an Error, for example if a class is missing at run time. Metrics must
-        // never stop a member.
-        failed.accept(source, new IllegalStateException(e.toString(), e));
-      }
+    Map<String, CheckedSink.Family> families = new HashMap<>();
+    own.forEach(entry -> collect(entry, sink, families, failed));
+    foreign.forEach(entry -> collect(entry, sink, families, failed));
+  }
+
+  private void collect(
+      Entry entry,
+      MetricSink sink,
+      Map<String, CheckedSink.Family> families,
+      BiConsumer<MetricSource, RuntimeException> failed) {
+    try {
+      entry.wrapper().collect(new CheckedSink(sink, families, why -> report(entry, why)));
+    } catch (RuntimeException e) {
+      failed.accept(entry.source(), e);
+    } catch (Error e) {
+      // A source can throw an Error, for example if a class is missing at run time. Metrics must
+      // never stop a member.
+      failed.accept(entry.source(), new IllegalStateException(e.toString(), e));
+    }
+  }
+
+  private void report(Entry entry, String why) {
+    if (entry.reported().size() < REPORTS_PER_SOURCE_MAX && entry.reported().add(why)) {
+      dropped.accept(entry.source(), why);
+    }
+  }
+
+  private static final class NoSink implements MetricSink {
+    @Override
+    public Values counter(String name, String help) {
+      return (value, labels) -> {};
+    }
+
+    @Override
+    public Values gauge(String name, String help) {
+      return counter(name, help);
+    }
+
+    @Override
+    public Distributions histogram(String name, String help) {
+      return (histogram, labels) -> {};
     }
   }
 }

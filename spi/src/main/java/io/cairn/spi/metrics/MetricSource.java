@@ -6,7 +6,7 @@ import io.cairn.spi.environment.ThreadSafe;
 /**
  * A server component that publishes metrics (M1-M4).
  *
- * <p><b>Threads.</b> {@link #collect} is called on a dedicated lane, concurrently with the
+ * <p><b>Threads.</b> {@link #collect} is called by one thread at a time (M4), concurrently with the
  * component's other work. <b>Failure.</b> An exception is logged, and the other sources are still
  * collected.
  */

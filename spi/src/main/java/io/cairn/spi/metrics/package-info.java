@@ -5,9 +5,8 @@
  * <p>A component keeps its counters in plain fields and reports the values on request. The
  * component does not know where the values go. They may be served at {@code /metrics}, or passed to
  * the OpenTelemetry SDK of a program that embeds the server. A component without metrics need not
- * implement anything. The server looks for the interface {@link MetricSource} on engines,
- * consensus, networks and transports, and takes further sources from the distribution's Dagger
- * modules ({@code @IntoSet MetricSource}).
+ * implement anything. The server looks for the interface {@link MetricSource} on storage engines,
+ * and on each part that a plugin creates.
  *
  * <h2>Rules</h2>
  *
@@ -16,11 +15,13 @@
  *       yet, always with the same type.
  *   <li>M2 Names and labels follow Prometheus: letters, digits and underscores. Those that begin
  *       with {@code etcd_} have the same meaning as in etcd; others begin with the name of the
- *       part.
+ *       part, with underscores for its hyphens. A name has one type, and one value for each set of
+ *       labels. The server drops a metric that Prometheus would not accept, and logs why.
  *   <li>M3 A counter never decreases while the process runs.
- *   <li>M4 Collections are made one at a time, on a dedicated lane. A source may take a lock that
- *       is held only for a few instructions or for the processing of one batch, and must not wait
- *       for anything else.
+ *   <li>M4 Collections are made one at a time. The first checks the metrics when the source is
+ *       registered, and the others run on a dedicated lane. A source may take a lock that is held
+ *       only for a few instructions or for the processing of one batch, and must not wait for
+ *       anything else.
  * </ul>
  *
  * <p>Start reading at {@link MetricSource}.
