@@ -23,10 +23,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -158,35 +154,6 @@ final class LmdbEngineTest {
   }
 
   @Test
-  void missingDataFileIsNotTakenForAnEmptyStore() throws IOException {
-    Path directory = stored();
-    Files.delete(directory.resolve("data.mdb"));
-
-    assertThatThrownBy(() -> open(directory).close())
-        .isInstanceOf(StorageException.Damaged.class)
-        .hasMessageContaining("data.mdb");
-  }
-
-  @Test
-  void emptiedDataFileIsNotTakenForAnEmptyStore() throws IOException {
-    Path directory = stored();
-    Files.write(directory.resolve("data.mdb"), new byte[0]);
-
-    assertThatThrownBy(() -> open(directory).close()).isInstanceOf(StorageException.Damaged.class);
-  }
-
-  @Test
-  void removedLockFileLosesNoData() throws IOException {
-    Path directory = stored();
-    Files.delete(directory.resolve("LOCK"));
-
-    try (StorageEngine engine = open(directory);
-        StorageView view = engine.view()) {
-      assertThat(count(view)).isEqualTo(RECORDS);
-    }
-  }
-
-  @Test
   void remainsOfInterruptedCreationAreReplaced() throws IOException {
     Path directory = Files.createDirectory(temporary.resolve("cut-short"));
     Files.write(directory.resolve("creating.mdb"), new byte[5000]);
@@ -224,25 +191,6 @@ final class LmdbEngineTest {
             .isInstanceOf(StorageException.Failed.class)
             .hasMessageContaining("1024 open views");
         views.forEach(StorageView::close);
-      }
-    }
-  }
-
-  @Test
-  void manyThreadsReadOneFreshView() throws Exception {
-    Path directory = stored();
-    try (StorageEngine engine = open(directory);
-        ExecutorService threads = Executors.newFixedThreadPool(4)) {
-      for (int round = 0; round < 50; round++) {
-        try (StorageView view = engine.view()) {
-          List<Callable<Integer>> tasks = new ArrayList<>();
-          for (int i = 0; i < 4; i++) {
-            tasks.add(() -> count(view));
-          }
-          for (Future<Integer> counted : threads.invokeAll(tasks)) {
-            assertThat(counted.get()).isEqualTo(RECORDS);
-          }
-        }
       }
     }
   }

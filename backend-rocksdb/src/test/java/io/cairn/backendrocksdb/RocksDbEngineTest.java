@@ -30,8 +30,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
@@ -54,47 +52,6 @@ final class RocksDbEngineTest {
   private static final long DEADLINE_NANOS = 60_000_000_000L;
 
   @TempDir Path temporary;
-
-  @ParameterizedTest(name = "-Dcairn.seed={0}")
-  @MethodSource("io.cairn.conformancetests.Seeds#ofThisRun")
-  void flippedBitIsReportedAndNeverServed(long seed) throws IOException {
-    SplittableRandom random = new SplittableRandom(seed);
-    Path pristine = stored();
-    for (int round = 0; round < 12; round++) {
-      Path directory = Files.createDirectory(temporary.resolve("round-" + round));
-      copy(pristine, directory);
-      Path victim = dataFile(directory, random);
-      byte[] bytes = Files.readAllBytes(victim);
-      bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
-      Files.write(victim, bytes);
-
-      try (StorageEngine engine = open(directory)) {
-        readAll(engine, random.nextBoolean());
-      } catch (StorageException.Damaged e) {
-        assertThat(e).hasMessageContaining(directory.toString());
-      }
-    }
-  }
-
-  @Test
-  void missingDataFileIsReportedAsDamaged() throws IOException {
-    Path directory = stored();
-    Files.delete(dataFile(directory, new SplittableRandom(1)));
-
-    assertThatThrownBy(() -> open(directory).close())
-        .isInstanceOf(StorageException.Damaged.class)
-        .hasMessageContaining(".sst");
-  }
-
-  @Test
-  void dataFilesWithoutCurrentAreReportedAsDamaged() throws IOException {
-    Path directory = stored();
-    Files.delete(directory.resolve("CURRENT"));
-
-    assertThatThrownBy(() -> open(directory).close())
-        .isInstanceOf(StorageException.Damaged.class)
-        .hasMessageContaining("CURRENT");
-  }
 
   @Test
   void interruptedCreationIsRepeated() throws IOException {
@@ -226,30 +183,6 @@ final class RocksDbEngineTest {
     assertThatThrownBy(cursor::next).isInstanceOf(StorageException.Refused.class);
     cursor.close();
     open(directory).close(); // the last one has freed the directory
-  }
-
-  @Test
-  void closeDoesNotWaitForTheEndOfALongReclaim() throws Exception {
-    Path directory = stored();
-    StorageEngine engine = open(directory);
-    Thread reclaiming =
-        Thread.ofPlatform()
-            .start(() -> {
-              try {
-                while (true) {
-                  engine.reclaim();
-                }
-              } catch (StorageException e) {
-                assertThat(e).isInstanceOf(StorageException.Refused.class);
-              }
-            });
-
-    engine.close();
-    reclaiming.join();
-
-    try (StorageEngine again = open(directory)) {
-      readAll(again, false);
-    }
   }
 
   /**
@@ -451,35 +384,6 @@ final class RocksDbEngineTest {
     return directory;
   }
 
-  /** Reads everything by key or with a cursor; throws if anything is wrong. */
-  private static void readAll(StorageEngine engine, boolean byKey) {
-    int found = 0;
-    try (StorageView view = engine.view()) {
-      if (byKey) {
-        List<Bytes> keys = new ArrayList<>();
-        for (int i = 0; i < RECORDS; i++) {
-          keys.add(key(i));
-        }
-        int[] matches = new int[1];
-        view.get(
-            TABLE,
-            keys,
-            (position, value) -> {
-              matches[0] += value.equals(value(position)) ? 1 : 0;
-            });
-        found = matches[0];
-      } else {
-        try (Cursor cursor = view.scan(TABLE, Bytes.EMPTY, Bytes.EMPTY)) {
-          while (cursor.next()) {
-            boolean right = cursor.key().equals(key(found)) && cursor.value().equals(value(found));
-            found += right ? 1 : 0;
-          }
-        }
-      }
-    }
-    assertThat(found).isEqualTo(RECORDS);
-  }
-
   private static Bytes key(int number) {
     return Bytes.utf8(Integer.toString(10_000_000 + number));
   }
@@ -490,11 +394,6 @@ final class RocksDbEngineTest {
     return Bytes.of(value);
   }
 
-  private static Path dataFile(Path directory, SplittableRandom random) throws IOException {
-    List<Path> data = dataFiles(directory);
-    return data.get(random.nextInt(data.size()));
-  }
-
   private static List<Path> dataFiles(Path directory) throws IOException {
     return files(directory).stream().filter(file -> file.toString().endsWith(".sst")).toList();
   }
@@ -502,12 +401,6 @@ final class RocksDbEngineTest {
   private static List<Path> files(Path directory) throws IOException {
     try (Stream<Path> walk = Files.walk(directory)) {
       return walk.filter(Files::isRegularFile).sorted().toList();
-    }
-  }
-
-  private static void copy(Path from, Path to) throws IOException {
-    for (Path file : files(from)) {
-      Files.copy(file, to.resolve(file.getFileName()));
     }
   }
 

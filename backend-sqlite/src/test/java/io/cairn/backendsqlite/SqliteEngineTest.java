@@ -96,26 +96,6 @@ final class SqliteEngineTest {
   }
 
   @Test
-  void truncatedFileIsReportedAsDamaged() throws IOException {
-    Path directory = stored();
-    Path data = directory.resolve("data.sqlite");
-    byte[] bytes = Files.readAllBytes(data);
-    Files.write(data, Arrays.copyOf(bytes, bytes.length / 2));
-
-    assertThatThrownBy(() -> readAll(directory)).isInstanceOf(StorageException.Damaged.class);
-  }
-
-  @Test
-  void missingDataFileIsNotTakenForAnEmptyStore() throws IOException {
-    Path directory = stored();
-    Files.delete(directory.resolve("data.sqlite"));
-
-    assertThatThrownBy(() -> open(directory).close())
-        .isInstanceOf(StorageException.Damaged.class)
-        .hasMessageContaining("data.sqlite");
-  }
-
-  @Test
   void aFileOfAnotherProgramIsLeftAlone() throws IOException, SQLException {
     Path directory = stored();
     try (Connection other = connect(directory);
@@ -137,21 +117,6 @@ final class SqliteEngineTest {
     try (StorageEngine engine = open(directory);
         StorageView view = engine.view()) {
       assertThat(count(view)).isZero();
-    }
-  }
-
-  @Test
-  void noCharacterOfThePathMeansAnything() throws IOException {
-    Path directory = Files.createDirectory(temporary.resolve("a?cache=shared%20#ü;b"));
-
-    try (StorageEngine engine = open(directory)) {
-      engine.commit(List.of(new Mutation.Put(TABLE, key(0), noise(0, 10))));
-    }
-
-    assertThat(directory.resolve("data.sqlite")).exists();
-    try (StorageEngine engine = open(directory);
-        StorageView view = engine.view()) {
-      assertThat(count(view)).isEqualTo(1);
     }
   }
 

@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.entry;
 import io.cairn.conformancetests.explore.Edit;
 import io.cairn.conformancetests.explore.Explorer;
 import io.cairn.conformancetests.explore.Steps;
+import io.cairn.conformancetests.internal.Scratch;
+import io.cairn.conformancetests.metrics.MetricProbe;
 import io.cairn.conformancetests.report.Remark;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.plugin.PluginDescriptor;
@@ -23,7 +25,6 @@ import io.cairn.spi.storage.Table.KeyOrder;
 import io.cairn.spi.store.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -138,8 +140,7 @@ public abstract class StorageConformance extends StorageResourceRules {
       commit(engine, put(ANY, "k", "3"), put(OTHER, "k", "3"));
 
       if (durable(reporter)) {
-        Path image = subdirectory("image");
-        copyFiles(directory(), image);
+        Path image = Scratch.copy(directory(), subdirectory("image"));
         StorageEngine crashed = open(image, TABLES);
         Bytes value = get(crashed, ANY, text("k"));
         assertThat(value).isIn(text("2"), text("3"));
@@ -194,7 +195,40 @@ public abstract class StorageConformance extends StorageResourceRules {
     void damagedValuesAreNotServed(DamageProbe.Harm harm, TestReporter reporter)
         throws IOException {
       if (durable(reporter)) {
-        new DamageProbe(backend(), directory()).examine(harm, reporter);
+        new DamageProbe(backend(), directory(), reporter).examine(harm);
+      }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void damageToAnOpenEngineIsNotServed(DamageProbe.Read how, TestReporter reporter)
+        throws IOException {
+      if (durable(reporter)) {
+        new DamageProbe(backend(), directory(), reporter).examineWhileOpen(how);
+      }
+    }
+
+    @Test
+    void reclaimDoesNotHideDamage(TestReporter reporter) throws IOException {
+      if (durable(reporter)) {
+        new DamageProbe(backend(), directory(), reporter).examineReclaim();
+      }
+    }
+
+    @Test
+    void checksumsCoverTheLengthsOfAnEntry(TestReporter reporter) throws IOException {
+      if (durable(reporter) && descriptor().offers(StorageBackend.CHECKSUMS)) {
+        new DamageProbe(backend(), directory(), reporter)
+            .examineFraming(Math.clamp(Effort.scale(48), 8, 48));
+      }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void lossOfOneFileDestroysNoOtherData(LostFileProbe.Loss loss, TestReporter reporter)
+        throws IOException {
+      if (durable(reporter)) {
+        new LostFileProbe(backend(), directory(), reporter).examine(loss);
       }
     }
 
@@ -277,7 +311,11 @@ public abstract class StorageConformance extends StorageResourceRules {
 
     @Test
     void pathMayBeRelativeAndContainPunctuation(TestReporter reporter) {
-      Path odd = Path.of("").toAbsolutePath().relativize(subdirectory("a b%41#'[c]"));
+      String name =
+          "a b%41#'[c];d=e"
+              + (OS.WINDOWS.isCurrentOs() ? "" : "?f=g")
+              + (System.getProperty("native.encoding").equals("UTF-8") ? "\u00fc" : "");
+      Path odd = Path.of("").toAbsolutePath().relativize(subdirectory(name));
       StorageEngine engine = open(odd, TABLES);
       commit(engine, put(ANY, "a", "1"));
       engine.barrier();
@@ -418,6 +456,43 @@ public abstract class StorageConformance extends StorageResourceRules {
   }
 
   @Nested
+  @TestsRule(StorageRules.S14)
+  @DisplayName("S14 an engine opens the files of each earlier build")
+  class Upgrades {
+    @Test
+    void keptFilesOpenAndAcceptWork(TestReporter reporter) throws IOException {
+      String own = System.getProperty(KeptFiles.PROPERTY, "");
+      if (!descriptor().offers(StorageBackend.DURABLE)) {
+        Remark.NOT_APPLICABLE.publish(reporter, "the backend has no files");
+      } else if (own.isEmpty()) {
+        Remark.NOT_TRIED.publish(reporter, "files of an earlier build (see --kept, or cairn.kept)");
+      } else {
+        new KeptFiles(backend(), temporary).examine(Path.of(own), reporter);
+      }
+    }
+  }
+
+  @Nested
+  @TestsRule(MetricProbe.P9)
+  @DisplayName("P9 the metrics of an engine are valid")
+  class Metrics {
+    @Test
+    void metricsAreValid(TestReporter reporter) throws Exception {
+      StorageEngine engine = open();
+
+      MetricProbe.examine(
+          engine,
+          reporter,
+          () -> {
+            commit(engine, put(ANY, "a", "1"), put(ANY, "b", "1"), delete(ANY, "a"));
+            engine.barrier();
+            engine.reclaim();
+            assertThat(content(engine, ANY)).hasSize(1);
+          });
+    }
+  }
+
+  @Nested
   @DisplayName("P1 to P5 the descriptor is constant, valid, and found by the service loader")
   class Descriptors {
     @Test
@@ -538,21 +613,6 @@ public abstract class StorageConformance extends StorageResourceRules {
     @Override
     int powerCuts() {
       return StorageConformance.this.powerCuts();
-    }
-  }
-
-  private static void copyFiles(Path from, Path to) throws IOException {
-    try (Stream<Path> files = Files.walk(from)) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        Path target = to.resolve(from.relativize(file));
-        Files.createDirectories(target.getParent());
-        try {
-          Files.copy(file, target);
-        } catch (NoSuchFileException e) {
-          // An engine may remove unneeded files during this check.
-          assertThat(Files.exists(file)).isFalse();
-        }
-      }
     }
   }
 }

@@ -19,7 +19,12 @@ import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.store.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
@@ -190,23 +195,21 @@ abstract class StorageContentRules extends StorageSuite {
       }
       engine.commit(batch);
 
-      try (StorageView view = engine.view()) {
-        List<FutureTask<Void>> readers = new ArrayList<>();
-        for (int reader = 0; reader < READERS; reader++) {
-          readers.add(new FutureTask<>(() -> readOften(view, keys), null));
-        }
-        List<Thread> threads = readers.stream().map(Thread.ofPlatform()::start).toList();
-        for (Thread thread : threads) {
-          thread.join();
-        }
-        for (FutureTask<Void> reader : readers) {
-          reader.get(); // This rethrows a failure of a read.
+      // An engine may prepare a view at its first read, so each round has a new one.
+      try (ExecutorService readers = Executors.newFixedThreadPool(READERS)) {
+        for (int round = 0; round < 25; round++) {
+          try (StorageView view = engine.view()) {
+            Callable<Object> read = Executors.callable(() -> readOften(view, keys));
+            for (Future<Object> reader : readers.invokeAll(Collections.nCopies(READERS, read))) {
+              reader.get(); // This rethrows a failure of a read.
+            }
+          }
         }
       }
     }
 
     private static void readOften(StorageView view, List<Bytes> keys) {
-      for (int round = 0; round < 50; round++) {
+      for (int round = 0; round < 3; round++) {
         List<Bytes> found = new ArrayList<>();
         view.get(ASCENDING, keys, (position, value) -> found.add(value));
         assertThat(found).isEqualTo(keys);

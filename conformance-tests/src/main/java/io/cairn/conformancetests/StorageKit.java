@@ -39,6 +39,8 @@ public final class StorageKit implements KitCommand {
         UsedOptions.OPTION_LINE,
         "--backend NAME   which backend, if the jars hold several",
         "--effort PERCENT how much to explore, compared with the default of the level",
+        "--kept FILE      a zip file that keeps this build's files; the kit opens all in its"
+            + " directory",
         "--power-cuts N   how many power cuts to simulate (1000; 4000 at level full); needs"
             + " strace");
   }
@@ -54,6 +56,7 @@ public final class StorageKit implements KitCommand {
     Optional<Integer> powerCuts = number(options, "--power-cuts");
     number(options, "--effort")
         .ifPresent(percent -> System.setProperty(Effort.PROPERTY, percent.toString()));
+    options.find("--kept").ifPresent(zip -> System.setProperty(KeptFiles.PROPERTY, zip));
     SubjectJars examined = new SubjectJars(jars.jars());
     Map<String, String> checksums = examined.checksums();
     var choice =

@@ -85,7 +85,9 @@ public abstract class StoragePowerCutConformance extends StorageSuite {
     int runs = Effort.scale(Level.ofThisRun().pick(18, 72) * (fault == Fault.FAILED_SYNC ? 2 : 1));
     Explorer.Summary tried = traced(() -> explorer().exploreFault(fault, seed, runs));
 
-    Remark.EXAMINED.publish(reporter, tried.faults() + " runs with " + fault);
+    // An engine need not rename a file, and may read through a memory map.
+    boolean isAvoidable = fault == Fault.FAILED_RENAME || fault == Fault.FAILED_READ;
+    publishRuns(reporter, tried.faults(), fault.name(), isAvoidable);
     Remark.SAMPLED.publish(reporter, "disk faults after the first opens");
   }
 
@@ -109,7 +111,17 @@ public abstract class StoragePowerCutConformance extends StorageSuite {
     if (durable(reporter)) {
       int runs = Effort.scale(Level.ofThisRun().pick(40, 400));
       Explorer.Summary tried = traced(() -> explorer().exploreOtherCalls(seed, runs));
-      Remark.EXAMINED.publish(reporter, tried.faults() + " runs in which another call failed");
+      publishRuns(reporter, tried.faults(), "a failure of another call", false);
+    }
+  }
+
+  private static void publishRuns(
+      TestReporter reporter, int runs, String fault, boolean isAvoidable) {
+    if (runs > 0) {
+      Remark.EXAMINED.publish(reporter, runs + " runs with " + fault);
+    } else {
+      Remark remark = isAvoidable ? Remark.NO_OCCASION : Remark.NOT_TRIED;
+      remark.publish(reporter, fault + " (it has hit no call of the engine)");
     }
   }
 

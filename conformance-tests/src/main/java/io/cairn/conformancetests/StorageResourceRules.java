@@ -13,6 +13,7 @@ import io.cairn.conformancetests.report.Remark;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.Mutation;
+import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageView;
@@ -29,6 +30,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -47,6 +49,12 @@ abstract class StorageResourceRules extends StorageContentRules {
   private static final Duration BETWEEN_LOOKS = Duration.ofMillis(1);
   private static final long RUNNING_NANOS_MAX = 10_000_000_000L;
 
+  /** What keeps an engine from removing deleted entries at once. */
+  enum Delay {
+    OPEN_VIEW,
+    RESTART
+  }
+
   @Nested
   @DisplayName("The cost of an operation does not depend on what it leaves alone")
   class Cost {
@@ -54,9 +62,17 @@ abstract class StorageResourceRules extends StorageContentRules {
     @Test
     @TestsRule(StorageRules.S1)
     void growthWithTheStoreIsReported(TestReporter reporter) {
-      List<String> costlier =
-          CostProbe.costlier(
-              filled("small", CostProbe.FEW_ENTRIES), filled("large", CostProbe.MANY_ENTRIES));
+      StorageEngine small = filled("small", CostProbe.FEW_ENTRIES);
+      StorageEngine large = filled("large", CostProbe.MANY_ENTRIES);
+
+      List<String> costlier = new ArrayList<>(CostProbe.costlier(small, large));
+      close(small);
+      close(large);
+      if (CostProbe.isCostlier(
+          () -> close(open(subdirectory("small"), TABLES)),
+          () -> close(open(subdirectory("large"), TABLES)))) {
+        costlier.add("open and close");
+      }
 
       if (!costlier.isEmpty()) {
         Remark.CAVEAT.publish(reporter, "the cost of " + costlier + " grows with the store");
@@ -170,6 +186,52 @@ abstract class StorageResourceRules extends StorageContentRules {
                     before >> 20,
                     SpaceProbe.patience().toSeconds(),
                     SpaceProbe.SECONDS));
+      }
+    }
+
+    /** An engine that looks for garbage only in a commit misses its chance here. */
+    @ParameterizedTest
+    @EnumSource
+    @Timeout(value = 30, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void deletedEntriesStopCountingAfterADelay(Delay delay) {
+      StorageEngine first = open();
+      first.commit(
+          IntStream.range(0, 64)
+              .<Mutation>mapToObj(i -> new Mutation.Put(ASCENDING, numbered(i), noise(1 << 18, i)))
+              .toList());
+      first.barrier();
+      long before = first.size().inUseBytes();
+      try (var _ = delay == Delay.OPEN_VIEW ? first.view() : null) {
+        first.commit(
+            IntStream.range(1, 64)
+                .<Mutation>mapToObj(i -> new Mutation.Delete(ASCENDING, numbered(i)))
+                .toList());
+        first.barrier();
+      }
+      if (delay == Delay.RESTART) {
+        close(first);
+      }
+      StorageEngine engine = delay == Delay.RESTART ? open() : first;
+
+      assertThat(
+              SpaceProbe.await(
+                  engine, SpaceProbe.patience(), () -> engine.size().inUseBytes() <= before / 2))
+          .as(
+              "whether inUseBytes has halved within %d s (-D%s), when 63 of 64 values are deleted",
+              SpaceProbe.patience().toSeconds(), SpaceProbe.SECONDS)
+          .isTrue();
+    }
+
+    @Test
+    void filesDoNotPileUpAcrossRestarts(TestReporter reporter) {
+      int[] files = new int[12];
+      for (int i = 0; i < files.length; i++) {
+        close(open());
+        files[i] = fileSizes(directory()).size();
+      }
+
+      if (files[11] - files[5] >= 6) {
+        Remark.CAVEAT.publish(reporter, "each open leaves another file");
       }
     }
 
@@ -305,6 +367,41 @@ abstract class StorageResourceRules extends StorageContentRules {
       }
 
       assertThatCode(() -> open()).as("the directory is free").doesNotThrowAnyException();
+    }
+
+    @Test
+    void viewThatIsOpenedDuringCloseIsCompleteOrFails() throws Exception {
+      int rounds = Effort.scale(descriptor().offers(StorageBackend.DURABLE) ? 50 : 2000);
+      for (int round = 0; round < rounds; round++) {
+        StorageEngine engine = open();
+        commit(engine, put(ANY, "a", "1"));
+        CountDownLatch reading = new CountDownLatch(1);
+        AtomicBoolean closed = new AtomicBoolean();
+        FutureTask<Void> reader =
+            new FutureTask<>(
+                () -> {
+                  try {
+                    for (; !closed.get(); reading.countDown()) {
+                      assertThat(get(engine, ANY, text("a"))).isEqualTo(text("1"));
+                    }
+                  } catch (StorageException e) {
+                    assertThat(e).isNotInstanceOf(StorageException.Damaged.class);
+                  } finally {
+                    reading.countDown();
+                  }
+                },
+                null);
+        Thread.ofPlatform().start(reader);
+        reading.await();
+
+        try {
+          close(engine);
+        } finally {
+          closed.set(true);
+        }
+
+        reader.get(); // This rethrows a failure of a read.
+      }
     }
 
     @Test

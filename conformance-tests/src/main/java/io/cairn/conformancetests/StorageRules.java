@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests;
 
+import io.cairn.conformancetests.metrics.MetricProbe;
 import io.cairn.conformancetests.report.Catalogue;
 import io.cairn.conformancetests.report.Demand;
 import io.cairn.conformancetests.report.Rule;
@@ -21,6 +22,7 @@ final class StorageRules {
   static final String S11 = "S11";
   static final String S12 = "S12";
   static final String S13 = "S13";
+  static final String S14 = "S14";
   static final String P1 = "P1";
   static final String P2 = "P2";
   static final String P3 = "P3";
@@ -56,7 +58,8 @@ final class StorageRules {
               Rule.must(S5, "a cursor visits the keys of its range once each, in order or reverse"),
               Rule.must(S6, "a read returns what was written, or throws")
                   .withUntested(
-                      "damage to the structure of a file, which requires knowledge of its format"),
+                      "damage to the structure of a file, except next to a key; damage to an entry"
+                          + " that an open engine keeps in memory"),
               Rule.must(
                   S7,
                   "after a failed commit or barrier the engine refuses all further work, and"
@@ -64,7 +67,7 @@ final class StorageRules {
               Rule.must(
                       S8,
                       "a full disk and corruption are each reported with their own exception and"
-                          + " their location")
+                          + " their location; the loss of one file destroys no other data")
                   .withUntested(
                       "a failed close, unlock or msync; a power cut after a failed call that does"
                           + " not read, write, sync or rename"),
@@ -84,12 +87,15 @@ final class StorageRules {
                       + " error"),
               Rule.must(
                   S13, "an engine without the capability 'durable' is empty whenever it is opened"),
+              Rule.must(S14, "an engine opens the files of each earlier build of its backend")
+                  .withUntested("files that an engine writes only for a large store"),
               Rule.must(P1, "a descriptor is constant and names the plugin's kind"),
               Rule.must(
                   P2, "a descriptor contains the SPI version that the plugin was compiled against"),
               Rule.must(P3, "a descriptor lists only capabilities that the contract defines"),
               Rule.must(P4, "a name consists of lower-case letters, digits and hyphens"),
               Rule.must(P5, "the backend is listed in META-INF/services of its jar"),
+              MetricProbe.RULE,
               new Rule(ALL, Demand.MUST, "all rules together hold over random histories", "")));
 
   private StorageRules() {}

@@ -9,7 +9,7 @@
  *
  * <h2>Storage</h2>
  *
- * <p>{@link io.cairn.conformancetests.StorageConformance} is the whole kit. It tests S1 to S13 and
+ * <p>{@link io.cairn.conformancetests.StorageConformance} is the whole kit. It tests S1 to S14 and
  * the descriptor, kills child processes, and runs the random histories of {@link
  * io.cairn.conformancetests.explore}, also under power cuts and disk faults. If a backend declines
  * a capability, the suite tests the behaviour that the contract defines for that case, and

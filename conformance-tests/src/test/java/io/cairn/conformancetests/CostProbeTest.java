@@ -15,8 +15,8 @@ final class CostProbeTest {
     try (StorageEngine small = filled(first, CostProbe.FEW_ENTRIES);
         StorageEngine large = filled(second, CostProbe.MANY_ENTRIES)) {
       assertThat(CostProbe.costlier(small, large))
-          .contains("size", "commit", "range deletion")
-          .doesNotContain("get", "scan", "scanReverse");
+          .contains("size", "commit", "deletion", "range deletion", "barrier without a commit")
+          .noneMatch(name -> name.matches("view|get.*|scan.*|stopReclaiming"));
     }
   }
 

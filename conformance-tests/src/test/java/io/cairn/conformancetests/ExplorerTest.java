@@ -9,6 +9,7 @@ import com.google.common.collect.Maps;
 import com.google.common.io.Closer;
 import io.cairn.conformancetests.AppendingEngine.Variant;
 import io.cairn.conformancetests.disk.Fault;
+import io.cairn.conformancetests.explore.Edit;
 import io.cairn.conformancetests.explore.Explorer;
 import io.cairn.conformancetests.explore.Step;
 import io.cairn.conformancetests.explore.Steps;
@@ -77,6 +78,10 @@ final class ExplorerTest {
               Flaw.S4_A_FAILED_STAT_IS_AN_EMPTY_STORE,
               explorer -> explorer.exploreOtherCalls(SEED, 120),
               "a state that is not allowed"),
+          new Row(
+              Flaw.S4_A_FAILED_OPEN_KEEPS_AN_UNSYNCED_FILE,
+              explorer -> explorer.exploreOpening(SEED, 500),
+              "the power is cut"),
           new Row(Flaw.S4_A_SHORT_WRITE_IS_IGNORED, fault(Fault.SHORT_WRITE), "checksum"),
           new Row(
               Flaw.S7_WORK_GOES_ON_AFTER_A_FAILED_BARRIER,
@@ -219,6 +224,15 @@ final class ExplorerTest {
         .hasMessageContaining("cursor")
         .extracting("rule")
         .isEqualTo("S6");
+  }
+
+  @Test
+  void partOfAFailedBatchIsCalledSo() {
+    Edit.Value value = Steps.noise(1, 0);
+    Step batch = Steps.failCommit(Steps.put(Steps.A, "01", value), Steps.put(Steps.A, "02", value));
+
+    assertThatThrownBy(() -> explorer(Flaw.S3_A_FAILED_BATCH_LEAVES_A_PART).replay(batch))
+        .hasMessageContaining("a part of one batch");
   }
 
   @Test

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests;
 
+import io.cairn.conformancetests.forwarding.ForwardingEngine;
+import io.cairn.spi.metrics.MetricSink;
+import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageEngine;
@@ -40,6 +43,11 @@ public final class ModelBackend implements StorageBackend {
     if (flaw == Flaw.S13_KEEPS_DATA_UNDECLARED) {
       return List.of();
     }
+    if (flaw == Flaw.S6_ONLY_OPEN_VERIFIES
+        || flaw == Flaw.S6_A_REWRITE_COPIES_WITHOUT_VERIFYING
+        || flaw == Flaw.S6_A_DAMAGED_LENGTH_ENDS_THE_FILE) {
+      return List.of(DURABLE, CHECKSUMS);
+    }
     return flaw == Flaw.P3_CLAIMS_WHAT_NOBODY_KNOWS ? List.of(DURABLE, "magic") : List.of(DURABLE);
   }
 
@@ -47,6 +55,9 @@ public final class ModelBackend implements StorageBackend {
   public StorageEngine open(StorageOptions options) {
     if (flaw == null) {
       return new ModelEngine(options, null);
+    }
+    if (flaw == Flaw.P9_A_METRIC_HAS_A_HYPHEN) {
+      return new Measured(new ModelEngine(options, null));
     }
     try {
       return new WrongEngine(new ModelEngine(options, flaw), options, flaw);
@@ -61,6 +72,13 @@ public final class ModelBackend implements StorageBackend {
         case S8_DAMAGE_IS_A_FAILED_MEDIUM -> failedUnlessATable(e);
         default -> e;
       };
+    }
+  }
+
+  private record Measured(StorageEngine delegate) implements ForwardingEngine, MetricSource {
+    @Override
+    public void collect(MetricSink sink) {
+      sink.gauge("my-model_files", "").add(1);
     }
   }
 

@@ -38,6 +38,7 @@ final class ModelEngine implements StorageEngine {
   private final ModelFile file;
   private final @Nullable Flaw flaw;
   private final CountDownLatch stopped = new CountDownLatch(1);
+  private volatile boolean isUnchanged = true;
   private volatile boolean failed;
   private volatile boolean closed;
   private long everWrittenBytes;
@@ -50,7 +51,13 @@ final class ModelEngine implements StorageEngine {
       published.put(table, new TreeMap<>(order()));
     }
     try {
+      if (has(Flaw.S8_FILES_WITHOUT_THE_MARK_ARE_DISCARDED) || has(Flaw.S8_THE_MARK_IS_IGNORED)) {
+        file.mark();
+      }
       file.read(options.tables()).forEach((table, entries) -> copyOf(table).putAll(entries));
+      if (has(Flaw.S4_A_FAILED_OPEN_KEEPS_AN_UNSYNCED_FILE)) {
+        rewriteAtAnyRate();
+      }
     } catch (StorageException e) {
       file.close();
       throw e;
@@ -59,9 +66,28 @@ final class ModelEngine implements StorageEngine {
     atLastBarrier = published;
   }
 
+  private void rewriteAtAnyRate() {
+    try {
+      file.write(published);
+    } catch (StorageException e) {
+      file.write(published, false);
+      throw e;
+    }
+  }
+
+  /** The state of the last barrier, as the file has it. */
+  private Map<Table, NavigableMap<Bytes, Bytes>> readWithoutVerifying() {
+    Map<Table, NavigableMap<Bytes, Bytes>> state = new LinkedHashMap<>(atLastBarrier);
+    state.putAll(file.read(List.copyOf(state.keySet()), false));
+    return state;
+  }
+
   @Override
   public StorageView view() {
     requireUsable();
+    if (has(Flaw.S6_ONLY_OPEN_VERIFIES) && isUnchanged) {
+      return new ModelView(constant(readWithoutVerifying()), flaw);
+    }
     return has(Flaw.S2_A_VIEW_BEGINS_AT_ITS_FIRST_READ)
         ? new ModelView(() -> published, flaw)
         : new ModelView(constant(published), flaw);
@@ -75,6 +101,10 @@ final class ModelEngine implements StorageEngine {
   @Override
   public synchronized void commit(List<Mutation> batch) {
     requireUsable();
+    if (has(Flaw.S6_A_REWRITE_COPIES_WITHOUT_VERIFYING) && isUnchanged) {
+      published = readWithoutVerifying();
+    }
+    isUnchanged = false;
     Map<Table, NavigableMap<Bytes, Bytes>> before = published;
     Map<Table, NavigableMap<Bytes, Bytes>> next = new LinkedHashMap<>(before);
     Set<Table> copied = new HashSet<>();
@@ -222,6 +252,12 @@ final class ModelEngine implements StorageEngine {
 
   @Override
   public void close() {
+    if (has(Flaw.S11_CLOSE_EMPTIES_THE_TABLES_FIRST) && !closed) {
+      Map<Table, NavigableMap<Bytes, Bytes>> none = new LinkedHashMap<>(published);
+      none.replaceAll((_, _) -> new TreeMap<>());
+      published = none;
+      var _ = Uninterruptibles.awaitUninterruptibly(stopped, Duration.ofMillis(20));
+    }
     if (has(Flaw.S11_CLOSE_DOES_NOT_WAIT)) {
       release();
     } else {

@@ -45,7 +45,25 @@ final class ModelFile implements AutoCloseable {
   }
 
   Map<Table, NavigableMap<Bytes, Bytes>> read(List<Table> tables) {
-    Path file = directory.resolve("state");
+    return read(tables, true);
+  }
+
+  /** Marks the directory, which only the engines with a flaw in that do. */
+  void mark() {
+    try {
+      if (lock != null && !lock.isCreated()) {
+        if (flaw == Flaw.S8_FILES_WITHOUT_THE_MARK_ARE_DISCARDED) {
+          Files.deleteIfExists(directory.resolve("state"));
+        }
+        lock.markCreated("a model");
+      }
+    } catch (IOException e) {
+      throw new StorageException.Failed("cannot mark '" + directory + "'", e);
+    }
+  }
+
+  Map<Table, NavigableMap<Bytes, Bytes>> read(List<Table> tables, boolean verifies) {
+    Path file = directory.resolve(name());
     Map<Table, NavigableMap<Bytes, Bytes>> state = new LinkedHashMap<>();
     if (flaw == Flaw.S4_A_FAILED_STAT_IS_AN_EMPTY_STORE
         ? !Files.exists(file)
@@ -56,7 +74,13 @@ final class ModelFile implements AutoCloseable {
     try {
       byte[] bytes = Files.readAllBytes(file);
       int length = bytes.length - Long.BYTES;
-      if (length < 0 || ByteBuffer.wrap(bytes).getLong(length) != checksum(bytes, length)) {
+      if (length < 0
+          || (verifies && ByteBuffer.wrap(bytes).getLong(length) != checksum(bytes, length))) {
+        if (flaw == Flaw.S6_A_DAMAGED_LENGTH_ENDS_THE_FILE
+            && verifies
+            && hasNegativeLength(tables)) {
+          return state;
+        }
         if (lenient || flaw == Flaw.S8_DAMAGE_IS_AN_EMPTY_STORE) {
           return state;
         }
@@ -84,6 +108,15 @@ final class ModelFile implements AutoCloseable {
       return state;
     } catch (IOException e) {
       throw new StorageException.Failed("cannot read '" + file + "'", e);
+    }
+  }
+
+  private boolean hasNegativeLength(List<Table> tables) {
+    try {
+      var _ = read(tables, false);
+      return false;
+    } catch (IllegalArgumentException | StorageException e) {
+      return e instanceof IllegalArgumentException;
     }
   }
 
@@ -124,7 +157,7 @@ final class ModelFile implements AutoCloseable {
           sync(channel);
         }
       }
-      Files.move(fresh, directory.resolve("state"), StandardCopyOption.ATOMIC_MOVE);
+      Files.move(fresh, directory.resolve(name()), StandardCopyOption.ATOMIC_MOVE);
       if (flaw != Flaw.S4_THE_DIRECTORY_IS_NOT_SYNCED) {
         try (FileChannel names = FileChannel.open(directory)) {
           names.force(true);
@@ -136,6 +169,10 @@ final class ModelFile implements AutoCloseable {
           ? new StorageException.Full("no space in '" + directory + "'", e)
           : new StorageException.Failed("cannot write to '" + directory + "'", e);
     }
+  }
+
+  private String name() {
+    return flaw == Flaw.S14_THE_FORMAT_HAS_CHANGED ? "tables" : "state";
   }
 
   private void sync(FileChannel channel) throws IOException {

@@ -11,12 +11,16 @@ import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageOptions;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -42,7 +46,10 @@ final class StorageConformanceTest {
 
   @ParameterizedTest(name = "-Dcairn.flaws={0}")
   @MethodSource("io.cairn.conformancetests.Flaw#ofThisRun")
-  void flawFailsItsRule(Flaw flaw) {
+  void flawFailsItsRule(Flaw flaw, @TempDir Path kept, @TempDir Path scratch) throws IOException {
+    new KeptFiles(new ModelBackend(), scratch).examine(kept.resolve("1.zip"), _ -> {});
+    System.setProperty(KeptFiles.PROPERTY, kept.resolve("2.zip").toString());
+
     Report report =
         new Examination(StorageRules.CATALOGUE, flaw.name())
             .given(
@@ -62,6 +69,11 @@ final class StorageConformanceTest {
         .as(report::toText)
         .extracting(result -> result.rule().id())
         .contains(flaw.rule());
+  }
+
+  @AfterEach
+  void keepNoFiles() {
+    System.clearProperty(KeptFiles.PROPERTY);
   }
 
   @Test

@@ -44,6 +44,8 @@ final class WrongEngine implements ForwardingEngine {
   private final Deque<WrongView> views = new ArrayDeque<>();
   private final Queue<WrongView> everOpened = new ConcurrentLinkedQueue<>();
   private volatile @Nullable StorageView last;
+  private volatile @Nullable WrongView latest;
+  private volatile long heldBytes;
   private volatile boolean closed;
   private boolean unwritten;
   private boolean reclaimed;
@@ -84,6 +86,7 @@ final class WrongEngine implements ForwardingEngine {
     if (flaw == Flaw.S11_CLOSED_VIEWS_ARE_KEPT) {
       everOpened.add(view);
     }
+    latest = view;
     if (flaw == Flaw.S2_OLD_VIEWS_MOVE_ON) {
       synchronized (views) {
         views.removeIf(WrongView::closed);
@@ -101,6 +104,10 @@ final class WrongEngine implements ForwardingEngine {
     if (flaw == Flaw.S3_A_COMMIT_ON_ANOTHER_THREAD_FAILS
         && !Thread.currentThread().equals(opener)) {
       throw new IllegalStateException("not the thread that opened the engine");
+    }
+    WrongView open = latest;
+    if (flaw == Flaw.S10_WHAT_A_VIEW_HAS_HELD_COUNTS_FOR_EVER && open != null && !open.closed()) {
+      heldBytes = engine.size().inUseBytes();
     }
     // As an engine does that notes each commit for the views that it believes to be open.
     Map<WrongView, List<Mutation>> saved = new HashMap<>();
@@ -197,7 +204,9 @@ final class WrongEngine implements ForwardingEngine {
   @Override
   public StorageSize size() {
     StorageSize size = engine.size();
-    return flaw == Flaw.S10_SIZE_IS_UNKNOWN ? new StorageSize(0, 0) : size;
+    return flaw == Flaw.S10_SIZE_IS_UNKNOWN
+        ? new StorageSize(0, 0)
+        : new StorageSize(size.allocatedBytes() + heldBytes, size.inUseBytes() + heldBytes);
   }
 
   @Override

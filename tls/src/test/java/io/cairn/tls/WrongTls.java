@@ -2,6 +2,8 @@
 package io.cairn.tls;
 
 import io.cairn.conformancetests.tls.TlsFixture;
+import io.cairn.spi.metrics.MetricSink;
+import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.tls.TlsEngines;
 import io.cairn.spi.tls.TlsIdentity;
 import io.cairn.spi.tls.TlsProvider;
@@ -27,15 +29,23 @@ record WrongTls(TlsFixture right, Flaw flaw) implements TlsFixture {
     K6_INVENTS_NAMES,
     K6_REMEMBERS_THE_NAME_OF_A_HOST,
     K7_NEVER_RELOADS,
-    K7_KEEPS_THE_OUTGOING_CERTIFICATE
+    K7_KEEPS_THE_OUTGOING_CERTIFICATE,
+    P9_A_METRIC_HAS_A_HYPHEN
   }
+
+  private interface MeasuredProvider extends TlsProvider, MetricSource {}
 
   @Override
   public TlsProvider provider() {
     TlsProvider provider = right.provider();
     TlsProvider outgoing =
         flaw == Flaw.K7_KEEPS_THE_OUTGOING_CERTIFICATE ? right.provider() : provider;
-    return new TlsProvider() {
+    return new MeasuredProvider() {
+      @Override
+      public void collect(MetricSink sink) {
+        sink.gauge(flaw == Flaw.P9_A_METRIC_HAS_A_HYPHEN ? "wrong-one" : "right_one", "").add(1);
+      }
+
       @Override
       public TlsEngines open(Role role) throws IOException {
         return new WrongEngines(

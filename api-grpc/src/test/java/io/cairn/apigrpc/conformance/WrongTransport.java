@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc.conformance;
 
+import io.cairn.spi.metrics.MetricSink;
+import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.transport.Transport;
@@ -14,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * Adds one fault to a correct transport. Some faults need a separate transport for each address.
  */
-final class WrongTransport implements Transport {
+final class WrongTransport implements Transport, MetricSource {
   private static final int REQUEST_BYTES = 64 << 20;
   private static final AtomicInteger MADE = new AtomicInteger();
 
@@ -25,6 +27,11 @@ final class WrongTransport implements Transport {
 
   WrongTransport(Flaw flaw) {
     this.flaw = flaw;
+  }
+
+  @Override
+  public void collect(MetricSink sink) {
+    sink.gauge(flaw == Flaw.P9_A_METRIC_HAS_A_HYPHEN ? "wrong-one" : "right_one", "").add(1);
   }
 
   @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.consensus;
 
+import io.cairn.conformancetests.metrics.MetricProbe;
 import io.cairn.conformancetests.report.Catalogue;
 import io.cairn.conformancetests.report.Rule;
 import java.util.List;
@@ -96,7 +97,8 @@ final class ConsensusRules {
               Rule.must(
                   ALL,
                   "all rules hold under random proposals, reads, crashes, power cuts,"
-                      + " partitions and message loss")));
+                      + " partitions and message loss"),
+              MetricProbe.RULE));
 
   private ConsensusRules() {}
 }

@@ -3,6 +3,7 @@ package io.cairn.conformancetests.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.conformancetests.metrics.MetricProbe;
 import io.cairn.conformancetests.report.Remark;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.consensus.AppliedPoint;
@@ -55,6 +56,20 @@ abstract class SoleMemberRules extends ProposalRules {
       }
       settle();
       assertThat(Cluster.configurationOf(member).voters()).containsExactly(member.id());
+    }
+
+    @Test
+    @TestsRule(MetricProbe.P9)
+    void metricsAreValid(TestReporter reporter) throws Exception {
+      settle();
+
+      MetricProbe.examine(
+          member.consensus(),
+          reporter,
+          () -> {
+            member.propose();
+            settle();
+          });
     }
 
     @Test

@@ -98,6 +98,13 @@ public final class Contents {
     return keys;
   }
 
+  /** Whether each entry is as in one of these states, although the whole is neither. */
+  boolean isBetween(Contents before, Contents after) {
+    int done = distanceTo(before);
+    int left = distanceTo(after);
+    return done > 0 && left > 0 && done + left == before.distanceTo(after);
+  }
+
   int size() {
     return tables.values().stream().mapToInt(Map::size).sum();
   }

@@ -168,8 +168,8 @@ final class DiskTrials {
     int failed = 0;
     for (Fault.Site site : sampler.pick(sites, count, rehearsal::kindOf)) {
       Injection fault = Objects.requireNonNull(calls.get(site));
-      // These runs are many, so a power cut follows only an error that the open has swallowed.
-      failed += tryFault(site, fault, steps, rehearsal, false) ? 1 : 0;
+      // The other calls are many, so a power cut follows only if the open has swallowed the error.
+      failed += tryFault(site, fault, steps, rehearsal, !fault.equals(OTHER_CALLS)) ? 1 : 0;
     }
     return new Explorer.Coverage(failed, sites.size());
   }

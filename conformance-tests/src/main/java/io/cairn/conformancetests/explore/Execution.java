@@ -23,6 +23,8 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +78,10 @@ final class Execution {
 
   private List<Edit> latestEdits = List.of();
   private Contents now = Contents.EMPTY;
+
+  /** The state that a failed commit would have led to, until the engine has been reopened. */
+  private @Nullable Contents failedState;
+
   private @Nullable StorageEngine engine;
   private @Nullable StorageEngine previous;
   private Rivals rivals = Rivals.NONE;
@@ -201,10 +207,17 @@ final class Execution {
     } catch (RuntimeException e) {
       rereading = e; // This must not pass for the report of an injected fault.
     }
+    List<Contents> states =
+        Stream.concat(allowed.stream(), Stream.ofNullable(failedState)).toList();
+    boolean isTorn =
+        IntStream.range(1, states.size())
+            .anyMatch(i -> found.isBetween(states.get(i - 1), states.get(i)));
     Contents nearest = Collections.min(allowed, Comparator.comparingInt(found::distanceTo));
     return new BrokenRule(
         subject.isDurable() ? "S4" : "S13",
-        "the engine opens in a state that is not allowed; compared with the nearest allowed state, "
+        "the engine opens in a state that is not allowed"
+            + (isTorn ? ", with only a part of one batch (S3)" : "")
+            + "; compared with the nearest allowed state, "
             + found.findDifference(nearest).orElseThrow(),
         rereading);
   }
@@ -246,7 +259,9 @@ final class Execution {
       throw new BrokenRule("S3", "a commit returns although it could not read its whole batch");
     }
     requireRefusals();
+    failedState = now.after(mutations);
     execute(Steps.reopen(Subject.MEBIBYTES));
+    failedState = null;
   }
 
   private void barrier() {

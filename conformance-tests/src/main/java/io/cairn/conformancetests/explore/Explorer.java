@@ -101,7 +101,10 @@ public final class Explorer {
     return trials.summary().images() + " power cuts in " + aging.description();
   }
 
-  /** Runs up to this many histories in which a system call has the fault. */
+  /**
+   * Runs up to this many histories in which a system call has the fault. If it hits no call, a few
+   * more runs follow.
+   */
   public Summary exploreFault(Fault fault, long seed, int runs) {
     DiskTrials trials = new DiskTrials(subject, seed);
     String call = "replayWithFault(" + Fault.class.getName() + "." + fault + ",";
@@ -111,6 +114,19 @@ public final class Explorer {
           new Swarm(seed + fault.name().hashCode(), number, Swarm.Purpose.FAULTS).history(),
           call,
           steps -> trials.inject(fault, steps, count));
+    }
+    if (trials.summary().faults() == 0) {
+      // A few random histories may all lack the call.
+      check(
+          List.of(
+              Steps.commit(Steps.put(Steps.A, "6b", Steps.noise(3, 0))),
+              Steps.barrier(),
+              Steps.reopen(Subject.MEBIBYTES),
+              Steps.commit(Steps.put(Steps.A, "6b", Steps.noise(3, 1))),
+              Steps.reclaim(),
+              Steps.barrier()),
+          call,
+          steps -> trials.inject(fault, steps, FAULTS_PER_HISTORY));
     }
     return trials.summary();
   }

@@ -3,6 +3,7 @@ package io.cairn.conformancetests.interceptor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.conformancetests.metrics.MetricProbe;
 import io.cairn.conformancetests.report.BrokenRule;
 import io.cairn.conformancetests.report.Remark;
 import io.cairn.conformancetests.report.RuleExplainer;
@@ -30,12 +31,14 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,8 +56,13 @@ public abstract class InterceptorConformance {
 
   private static final int THREADS = 4;
 
-  /** A check is slow or blocking only if it is so this many times in a row. */
+  /** A check is slow only if it is so this many times in a row. */
   private static final int ATTEMPTS = 10;
+
+  private static final int WATCHED_CALLS = 100;
+
+  /** A few calls may wait for a lock of an executor, or for the first use of a library. */
+  private static final int WAITS_MAX = 8;
 
   /** The server's timeout is for a warm process, whereas a test also loads the plugin's classes. */
   private static final Duration GRACE = Duration.ofSeconds(30);
@@ -297,20 +305,44 @@ public abstract class InterceptorConformance {
   @Test
   @TestsRule(InterceptorRules.I1)
   final void onlyWorkersWait() {
-    int waits = 0;
-    for (int i = 0; i < ATTEMPTS; i++) {
-      long before = waitsOfThisThread();
-      var decision =
-          subject
-              .interceptor()
-              .checkAsync(Request.of(subject.requester(), subject.allowed()), threads);
-      waits += waitsOfThisThread() > before ? 1 : 0;
-      assertThat(decision).succeedsWithin(GRACE);
+    requireFewWaits(_ -> Request.of(subject.requester(), subject.allowed()));
+    subject
+        .forbidden()
+        .forEach(each -> requireFewWaits(_ -> Request.of(subject.requester(), each)));
+    // A check may wait only for what it has not cached.
+    requireFewWaits(i -> Request.of(Requester.of("user" + i), subject.allowed()));
+    for (PutRequest put : examples().puts()) {
+      requireFewWaits(i ->
+          Request.of(
+              subject.requester(), PutRequest.of(Bytes.utf8(put.key().toUtf8() + i), put.value())));
     }
+  }
 
-    assertThat(waits)
-        .as("the calls of checkAsync that would block an event loop")
-        .isLessThan(ATTEMPTS);
+  private void requireFewWaits(IntFunction<Request> requests) {
+    int waits = 0;
+    for (int i = 0; i < WATCHED_CALLS; i++) {
+      Request request = requests.apply(i);
+      long before = waitsOfThisThread();
+      CompletionStage<?> decision;
+      try {
+        decision = subject.interceptor().checkAsync(request, threads);
+      } catch (RuntimeException e) {
+        decision = CompletableFuture.failedFuture(e); // Other tests judge the decision.
+      }
+      waits += waitsOfThisThread() > before ? 1 : 0;
+      assertThat(waits)
+          .as(
+              "the calls of checkAsync, of %d like %s, that would block an event loop",
+              i + 1, request)
+          .isLessThanOrEqualTo(WAITS_MAX);
+      assertThat(decision.handle((_, _) -> true)).succeedsWithin(GRACE);
+    }
+  }
+
+  @Test
+  @TestsRule(MetricProbe.P9)
+  final void metricsAreValid(TestReporter reporter) throws Exception {
+    MetricProbe.examine(subject.interceptor(), reporter, this::decideExamples);
   }
 
   private static long waitsOfThisThread() {

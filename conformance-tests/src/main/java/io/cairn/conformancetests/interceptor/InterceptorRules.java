@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.interceptor;
 
+import io.cairn.conformancetests.metrics.MetricProbe;
 import io.cairn.conformancetests.report.Catalogue;
 import io.cairn.conformancetests.report.Rule;
 import java.util.List;
@@ -23,7 +24,8 @@ final class InterceptorRules {
                   "a forbidden operation is refused anywhere in a transaction, and so are other"
                       + " requests with its effect"),
               Rule.must(I3, "the bytes of a request stay unchanged"),
-              Rule.must(I4, "concurrent checks decide as single ones do")));
+              Rule.must(I4, "concurrent checks decide as single ones do"),
+              MetricProbe.RULE));
 
   private InterceptorRules() {}
 }

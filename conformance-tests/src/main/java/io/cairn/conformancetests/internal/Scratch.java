@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -41,6 +42,21 @@ public final class Scratch {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Copies a directory, whose engine may remove files meanwhile. Returns the copy. */
+  public static Path copy(Path from, Path to) throws IOException {
+    Files.createDirectories(to);
+    for (File file : Objects.requireNonNullElse(from.toFile().listFiles(), new File[0])) {
+      Path target = to.resolve(file.getName());
+      try {
+        var _ =
+            file.isDirectory() ? copy(file.toPath(), target) : Files.copy(file.toPath(), target);
+      } catch (NoSuchFileException _) {
+        // The file has been removed since it was listed.
+      }
+    }
+    return to;
   }
 
   /** The size of each file below a directory. An engine may change the files meanwhile. */

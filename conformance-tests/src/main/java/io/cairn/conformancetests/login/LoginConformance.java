@@ -3,6 +3,7 @@ package io.cairn.conformancetests.login;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.conformancetests.metrics.MetricProbe;
 import io.cairn.conformancetests.report.RuleExplainer;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.auth.PasswordCheck.Account;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
@@ -33,6 +35,15 @@ public abstract class LoginConformance {
 
   /** Returns the fixture that creates the password checks to test. */
   protected abstract LoginFixture fixture();
+
+  @Test
+  @TestsRule(MetricProbe.P9)
+  final void metricsAreValid(TestReporter reporter) throws Exception {
+    LoginFixture.Subject subject = fixture().open();
+
+    MetricProbe.examine(
+        subject.check(), reporter, () -> subject.check().check(subject.name(), subject.password()));
+  }
 
   @Test
   @TestsRule(LoginRules.L1)

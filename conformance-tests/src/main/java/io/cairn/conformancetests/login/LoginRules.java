@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.login;
 
+import io.cairn.conformancetests.metrics.MetricProbe;
 import io.cairn.conformancetests.report.Catalogue;
 import io.cairn.conformancetests.report.Rule;
 import java.util.List;
@@ -18,7 +19,8 @@ final class LoginRules {
               Rule.must(L1, "a correct name and password always return their account")
                   .withUntested("changes of the accounts, and a source of accounts that fails"),
               Rule.must(L2, "a wrong password or an unknown name returns no account"),
-              Rule.must(L3, "no character in a name or password has a special meaning")));
+              Rule.must(L3, "no character in a name or password has a special meaning"),
+              MetricProbe.RULE));
 
   private LoginRules() {}
 }

@@ -4,6 +4,7 @@ package io.cairn.conformancetests.report;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.TestReporter;
 import org.opentest4j.TestAbortedException;
 
@@ -27,6 +28,12 @@ public enum Remark {
    * verdict mentions this remark.
    */
   NOT_TRIED("not tried"),
+  /**
+   * The implementation gave a fault no occasion, for example because it renames no file. The test
+   * counts as passed, and the verdict lists the fault as not tried.
+   */
+  NO_OCCASION("no occasion"),
+
   /**
    * The test passed but found a weakness that users must know about. The verdict mentions the
    * weakness.
@@ -54,6 +61,11 @@ public enum Remark {
    */
   public TestAbortedException abort(String text) {
     return new Abort(this, text);
+  }
+
+  /** Whether a report entry with this key is a caveat, or names something that was not tried. */
+  public static boolean isWarning(String key) {
+    return Stream.of(CAVEAT, NOT_TRIED, NO_OCCASION).anyMatch(remark -> remark.key.equals(key));
   }
 
   static Optional<Remark> findByKey(String key) {

@@ -136,6 +136,7 @@ public record Report(
       untried.add("level full (this run was smoke)");
     }
     untried.addAll(Remark.NOT_TRIED.textsIn(results));
+    untried.addAll(Remark.NO_OCCASION.textsIn(results));
     List<String> rules = new ArrayList<>();
     for (RuleResult result : results) {
       if (result.outcome() == Outcome.NOT_TESTED) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.common.collect.ForwardingMap;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.cairn.conformancetests.metrics.MetricProbe;
 import io.cairn.conformancetests.report.RuleExplainer;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.auth.Requester;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
@@ -87,6 +89,12 @@ public abstract class RouteConformance {
         .extracting(Route::name)
         .isNotEmpty()
         .doesNotHaveDuplicates();
+  }
+
+  @Test
+  @TestsRule(MetricProbe.P9)
+  final void metricsAreValid(TestReporter reporter) throws Exception {
+    MetricProbe.examine(subject.routes(), reporter, () -> forEachCall(_ -> {}));
   }
 
   @Test

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.route;
 
+import io.cairn.conformancetests.metrics.MetricProbe;
 import io.cairn.conformancetests.report.Catalogue;
 import io.cairn.conformancetests.report.Rule;
 import java.util.List;
@@ -21,7 +22,8 @@ final class RouteRules {
               Rule.must(R3, "a handler calls the store as its client, and a GET writes nothing")
                   .withUntested(
                       "code that needs particular stored values, a stream or an administrative"
-                          + " call; calls to the store that start receives")));
+                          + " call; calls to the store that start receives"),
+              MetricProbe.RULE));
 
   private RouteRules() {}
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.cairn.conformancetests.metrics.MetricProbe;
 import io.cairn.conformancetests.report.BrokenRule;
 import io.cairn.conformancetests.report.Remark;
 import io.cairn.conformancetests.report.RuleExplainer;
@@ -72,6 +73,21 @@ public abstract class TlsConformance {
     SSLParameters parameters = engine.getSSLParameters();
     parameters.setApplicationProtocols(protocols);
     engine.setSSLParameters(parameters);
+  }
+
+  @Test
+  @TestsRule(MetricProbe.P9)
+  final void metricsAreValid(TestReporter reporter) throws Exception {
+    TlsProvider provider = fixture().provider();
+
+    MetricProbe.examine(
+        provider,
+        reporter,
+        () -> {
+          for (Role role : Role.values()) {
+            var _ = provider.open(role);
+          }
+        });
   }
 
   @Nested

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.tls;
 
+import io.cairn.conformancetests.metrics.MetricProbe;
 import io.cairn.conformancetests.report.Catalogue;
 import io.cairn.conformancetests.report.Rule;
 import java.util.List;
@@ -34,7 +35,8 @@ final class TlsRules {
               Rule.must(K6, "identities come from verified certificates"),
               Rule.must(
                       K7, "renewed certificates apply to new connections; invalid ones are ignored")
-                  .withUntested("connections that exist during a renewal")));
+                  .withUntested("connections that exist during a renewal"),
+              MetricProbe.RULE));
 
   private TlsRules() {}
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.transport;
 
+import io.cairn.conformancetests.metrics.MetricProbe;
 import io.cairn.conformancetests.report.Catalogue;
 import io.cairn.conformancetests.report.Rule;
 import java.util.List;
@@ -39,7 +40,8 @@ final class TransportRules {
               Rule.must(P1, "a descriptor is constant and names the plugin's kind"),
               Rule.must(
                   P2, "a descriptor contains the SPI version that the plugin was compiled against"),
-              Rule.must(P4, "a name consists of lower-case letters, digits and hyphens")));
+              Rule.must(P4, "a name consists of lower-case letters, digits and hyphens"),
+              MetricProbe.RULE));
 
   private TransportRules() {}
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.conformancetests.internal.Timeouts;
+import io.cairn.conformancetests.metrics.MetricProbe;
 import io.cairn.conformancetests.report.RuleExplainer;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.environment.FreePorts;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -116,6 +119,16 @@ abstract class TransportSuite {
     assertThatCode(() -> new ServerSocket(address.getPort(), 1, address.getAddress()).close())
         .as("binding %s", address)
         .doesNotThrowAnyException();
+  }
+
+  @Test
+  @TestsRule(MetricProbe.P9)
+  final void metricsAreValid(TestReporter reporter) throws Exception {
+    Transport transport = transport();
+    InetSocketAddress address = start(transport, TransportOptions.DEFAULT);
+
+    MetricProbe.examine(
+        transport, reporter, () -> new Socket(address.getAddress(), address.getPort()).close());
   }
 
   @Nested

@@ -10,6 +10,8 @@ import io.cairn.conformancetests.report.Report;
 import io.cairn.spi.auth.Requester;
 import io.cairn.spi.interceptor.Interceptor;
 import io.cairn.spi.interceptor.Request;
+import io.cairn.spi.metrics.MetricSink;
+import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.DeleteRequest;
 import io.cairn.spi.store.KeyRange;
@@ -23,10 +25,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -78,22 +84,60 @@ final class InterceptorKitTest extends WrongPlugins {
   }
 
   @Test
-  void waitingOnTheEventLoopBreaksI1() {
-    assertThat(
-            broken(
-                new Interceptor() {
-                  @Override
-                  public CompletionStage<?> checkAsync(Request request, Executor workers) {
-                    return Interceptor.super.checkAsync(request, Runnable::run);
-                  }
+  void waitingForEachTenthCallOrForEachNewSenderBreaksI1() {
+    AtomicInteger calls = new AtomicInteger();
+    Set<Requester> known = ConcurrentHashMap.newKeySet();
 
-                  @Override
-                  public void check(Request request) throws InterruptedException {
-                    var _ = new CountDownLatch(1).await(2, TimeUnit.MILLISECONDS);
-                    InterceptorKitTest.check(request);
-                  }
-                }))
-        .containsExactly("I1");
+    assertThat(broken(waitingIf(_ -> calls.incrementAndGet() % 10 == 0))).containsExactly("I1");
+    assertThat(broken(waitingIf(request -> known.add(request.requester())))).containsExactly("I1");
+  }
+
+  private static Interceptor waitingIf(Predicate<Request> waits) {
+    return new Interceptor() {
+      @Override
+      public CompletionStage<?> checkAsync(Request request, Executor workers) {
+        return Interceptor.super.checkAsync(request, Runnable::run);
+      }
+
+      @Override
+      public void check(Request request) throws InterruptedException {
+        var _ = new CountDownLatch(waits.test(request) ? 1 : 0).await(2, TimeUnit.MILLISECONDS);
+        InterceptorKitTest.check(request);
+      }
+    };
+  }
+
+  @Test
+  void wrongMetricBreaksP9() {
+    assertThat(broken(counting((sink, calls) -> sink.counter("a_total", "").add(calls.sum()))))
+        .isEmpty();
+    assertThat(
+            List.<BiConsumer<MetricSink, LongAdder>>of(
+                (sink, calls) -> sink.counter("keep-invoices_total", "").add(calls.sum()),
+                (sink, calls) -> sink.counter("a_total", "").add(calls.sumThenReset()),
+                (sink, calls) -> sink.gauge("a_" + calls.sum(), "").add(1),
+                (sink, calls) -> sink.gauge("a_mean", "").add(1 / calls.sum())))
+        .allSatisfy(metrics -> assertThat(broken(counting(metrics))).containsExactly("P9"));
+  }
+
+  private static Report counting(BiConsumer<MetricSink, LongAdder> metrics) {
+    record Counting(LongAdder calls, BiConsumer<MetricSink, LongAdder> metrics)
+        implements Interceptor, MetricSource {
+      @Override
+      public void check(Request request) {
+        calls.increment();
+      }
+
+      @Override
+      public void collect(MetricSink sink) {
+        metrics.accept(sink, calls);
+      }
+    }
+    InterceptorFixture fixture =
+        () ->
+            new InterceptorFixture.Subject(
+                new Counting(new LongAdder(), metrics), Requester.of("ann"), DELETION, List.of());
+    return new InterceptorKit().examine("test", fixture, _ -> {});
   }
 
   @Test

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cairn.conformancetests.report.Outcome;
 import io.cairn.conformancetests.report.Report;
 import io.cairn.spi.auth.PasswordCheck;
+import io.cairn.spi.metrics.MetricSink;
+import io.cairn.spi.metrics.MetricSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -94,8 +96,29 @@ final class LoginKitTest {
   }
 
   @Test
-  void everyRuleHasAWrongPlugin() {
+  void hyphenInAMetricBreaksP9() {
+    record Measured() implements PasswordCheck, MetricSource {
+      @Override
+      public Optional<Account> check(String name, String password) {
+        return Optional.of(new Account(NAME, List.of())).filter(_ -> isRight(name, password));
+      }
+
+      @Override
+      public void collect(MetricSink sink) {
+        sink.gauge("my-login", "").add(1);
+      }
+    }
+    LoginFixture fixture = () -> new LoginFixture.Subject(new Measured(), NAME, PASSWORD);
+
+    assertThat(LoginKit.examine("measured", fixture, _ -> {}).resultsWith(Outcome.FAILED))
+        .extracting(result -> result.rule().id())
+        .containsExactly("P9");
+  }
+
+  @Test
+  void everyRuleOfLoginsHasAWrongPlugin() {
     assertThat(LoginRules.CATALOGUE.rules())
+        .filteredOn(rule -> rule.id().startsWith("L"))
         .allMatch(rule -> ROWS.stream().anyMatch(row -> row.broken.contains(rule.id())));
   }
 

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cairn.conformancetests.WrongPlugins;
 import io.cairn.conformancetests.report.Catalogue;
 import io.cairn.conformancetests.report.Outcome;
+import io.cairn.spi.metrics.MetricSink;
+import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.route.Route;
 import io.cairn.spi.route.RouteContext;
 import io.cairn.spi.route.RouteRequest;
@@ -100,6 +102,18 @@ final class RouteKitTest extends WrongPlugins {
         .containsExactly("R3");
   }
 
+  @Test
+  void hyphenInAMetricBreaksP9() {
+    record Measured(List<Route> list) implements Routes, MetricSource {
+      @Override
+      public void collect(MetricSink sink) {
+        sink.gauge("my-route", "").add(1);
+      }
+    }
+
+    assertThat(broken(new Measured(List.of(CORRECT)))).containsExactly("P9");
+  }
+
   private static RouteResponse list(RouteContext context, Caller caller)
       throws InterruptedException {
     return RouteResponse.text(context.await(context.store().lease().list(caller)).toString());
@@ -110,9 +124,12 @@ final class RouteKitTest extends WrongPlugins {
   }
 
   private static List<String> broken(Route... routes) {
+    return broken(Routes.of(routes));
+  }
+
+  private static List<String> broken(Routes routes) {
     var example = new RouteRequest("", Map.of("q", List.of("1")), Map.of(), Bytes.EMPTY);
-    RouteFixture fixture =
-        () -> new RouteFixture.Subject(Routes.of(routes), Map.of("GET /", example));
+    RouteFixture fixture = () -> new RouteFixture.Subject(routes, Map.of("GET /", example));
     return new RouteKit()
         .examine("test", fixture, _ -> {}).resultsWith(Outcome.FAILED).stream()
             .map(result -> result.rule().id())

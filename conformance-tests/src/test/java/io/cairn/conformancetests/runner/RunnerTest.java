@@ -62,7 +62,8 @@ final class RunnerTest {
 
     assertThat(exit).as(this::output).isZero();
     assertThat(lines().getLast())
-        .startsWith("CONFORMANT: storage, backend 'model' (18 passed, 1 not applicable; ")
+        .startsWith("CONFORMANT: storage, backend 'model' (18 passed, ")
+        .contains("2 not applicable", "1 not tested", "files of an earlier build")
         .contains("not tried: level full");
     assertThat(Files.readString(json)).contains("\"conformant\":true", "\"rule\":\"S13\"");
     assertThat(Files.readString(html))

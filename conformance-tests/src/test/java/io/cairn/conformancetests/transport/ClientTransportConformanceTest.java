@@ -22,7 +22,10 @@ final class ClientTransportConformanceTest {
 
     assertThat(report.resultsWith(Outcome.PASSED))
         .as(report::toText)
-        .hasSameSizeAs(report.results());
+        .hasSize(report.results().size() - 1);
+    assertThat(report.resultsWith(Outcome.NOT_APPLICABLE))
+        .extracting(result -> result.rule().id())
+        .containsExactly("P9");
     assertThat(report.verdict()).startsWith("CONFORMANT").contains("the fixture's client");
   }
 

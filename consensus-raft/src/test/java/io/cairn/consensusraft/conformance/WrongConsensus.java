@@ -11,13 +11,15 @@ import io.cairn.spi.consensus.DropReason;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.consensus.Proposal;
 import io.cairn.spi.consensus.StateMachine;
+import io.cairn.spi.metrics.MetricSink;
+import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.store.Bytes;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** A correct engine that reports wrong results to callers in one way. */
-final class WrongConsensus implements Consensus {
+final class WrongConsensus implements Consensus, MetricSource {
   private final Flaw flaw;
   private final long id;
   private final Consensus right;
@@ -94,6 +96,11 @@ final class WrongConsensus implements Consensus {
     public void dropped(DropReason reason) {
       // No caller waits for it.
     }
+  }
+
+  @Override
+  public void collect(MetricSink sink) {
+    sink.gauge(flaw == Flaw.P9_A_METRIC_HAS_A_HYPHEN ? "wrong-one" : "right_one", "").add(1);
   }
 
   @Override

@@ -62,11 +62,22 @@ record ToyFile(Path directory, Path content, DirectoryLock lock) {
       throw new StorageException.Damaged(
           "'" + content + "' is damaged: its content differs from what was written", e);
     } catch (NoSuchFileException e) {
-      return entries;
+      requireNew(e);
     } catch (IOException e) {
       throw new StorageException.Failed("cannot read '" + content + "'", e);
     }
     return entries;
+  }
+
+  /** A store that has lost its file must not open empty (S8). */
+  private void requireNew(NoSuchFileException missing) {
+    try {
+      if (lock.isCreated()) {
+        throw new StorageException.Damaged("'" + content + "' is missing; restore it", missing);
+      }
+    } catch (IOException e) {
+      throw new StorageException.Failed("cannot read the lock file in '" + directory + "'", e);
+    }
   }
 
   void write(NavigableMap<Place, Bytes> entries) {
@@ -85,6 +96,9 @@ record ToyFile(Path directory, Path content, DirectoryLock lock) {
       file.force(true);
       Files.move(next, content, ATOMIC_MOVE);
       names.force(true);
+      if (!lock.isCreated()) {
+        lock.markCreated("a sorted map");
+      }
     } catch (IOException e) {
       throw directory.toFile().getUsableSpace() < 4096 // S8
           ? new StorageException.Full("no space left for '" + next + "'", e)

@@ -5,7 +5,7 @@ import io.cairn.spi.environment.ThreadSafe;
 import java.util.List;
 
 /**
- * A set of ordered tables that survives a crash at any instruction (S1-S13).
+ * A set of ordered tables that survives a crash at any instruction (S1-S14).
  *
  * <p><b>Threads.</b> {@link #view}, {@link #size} and {@link #close} may be called from any thread.
  * {@link #commit} and {@link #barrier} are called by one thread at a time; {@link #reclaim} may run

@@ -24,12 +24,13 @@
  *       reverse).
  *   <li>S6 A read returns exactly what was written, or throws. With the capability {@link
  *       io.cairn.spi.storage.StorageBackend#CHECKSUMS}, this holds even if a stored entry is
- *       damaged.
+ *       damaged, also while the engine is open.
  *   <li>S7 After a failed commit or barrier the engine refuses all further work with {@link
  *       io.cairn.spi.storage.StorageException.Refused}; views taken before may remain usable.
  *   <li>S8 An engine that lacks space throws {@link io.cairn.spi.storage.StorageException.Full};
  *       one that finds damage throws {@link io.cairn.spi.storage.StorageException.Damaged}; each
- *       names the file or table.
+ *       names the file or table. An engine that has lost a file, such as its lock file, never
+ *       discards the others. It should report the damage if data is missing.
  *   <li>S9 A directory is open in one engine at a time, whichever path leads to it; a second open
  *       throws {@link io.cairn.spi.storage.StorageException.InUse}.
  *   <li>S10 Space freed by deletions is reused without blocking reads or commits; {@link
@@ -49,6 +50,8 @@
  *   <li>S13 An engine without the capability {@link io.cairn.spi.storage.StorageBackend#DURABLE}
  *       has no files, so S9 does not apply to it: every open gives a separate engine that starts
  *       empty. Data that a barrier has covered is kept only until the engine is closed.
+ *   <li>S14 An engine opens the files that any earlier release of its backend has left, after a
+ *       close or a crash, with their whole content.
  * </ul>
  *
  * <p>The suite {@code StorageConformance} of {@code cairn-conformance-tests} has a test per rule.

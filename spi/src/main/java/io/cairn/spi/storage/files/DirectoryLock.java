@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
  * engines and members use this class.
  *
  * <p>The locked file also records whether the engine's creation was completed. A directory that has
- * lost its data file is therefore not mistaken for the empty directory of a new engine.
+ * lost its data file is therefore not mistaken for the empty directory of a new engine. The absence
+ * of that mark proves nothing, because an operator may have removed the file. An engine must never
+ * discard data for that reason (S8).
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> May block on I/O, but never waits for the lock.
  * <b>Ownership.</b> The caller closes the lock after closing everything else that the engine has
@@ -98,7 +100,7 @@ public final class DirectoryLock implements AutoCloseable {
     }
   }
 
-  /** Whether {@link #markCreated} has ever been called for this directory. */
+  /** Whether {@link #markCreated} has been called since the file {@code LOCK} was created. */
   public boolean isCreated() throws IOException {
     return file.size() > 0;
   }
