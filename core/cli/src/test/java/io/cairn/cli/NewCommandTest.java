@@ -138,6 +138,16 @@ final class NewCommandTest {
   }
 
   @Test
+  void backendKeepsTheFilesOfEachVersion() {
+    ToolRun run = create("backend mine");
+
+    assertThat(run.exitCode()).as(run.err()).isZero();
+    assertThat(project().resolve("pom.xml"))
+        .content()
+        .contains("-Dcairn.kept=${cairn.kept}", "src/test/kept/${project.version}.zip");
+  }
+
+  @Test
   void existingDirectoryIsNotTouched() throws IOException {
     Path pom = Files.writeString(Files.createDirectory(project()).resolve("pom.xml"), "mine");
 

@@ -27,6 +27,14 @@ record PluginProject(Kind kind, String name, String javaPackage) {
   private static final String PROPERTIES =
       "    <argLine>--enable-native-access=ALL-UNNAMED</argLine>\n";
 
+  /** With this, the storage kit keeps the files of each version, and opens them in later builds. */
+  private static final String KEPT_FILES =
+      """
+          <argLine>--enable-native-access=ALL-UNNAMED -Dcairn.kept=${cairn.kept}</argLine>
+          <!-- The storage kit writes this file once, and opens all in its directory. Commit them. -->
+          <cairn.kept>src/test/kept/${project.version}.zip</cairn.kept>
+      """;
+
   /** The word for a kind on the command line, which also names its template. */
   static String wordFor(Kind kind) {
     return kind == Kind.STORAGE ? "backend" : kind.name().toLowerCase(Locale.ROOT);
@@ -65,10 +73,11 @@ record PluginProject(Kind kind, String name, String javaPackage) {
             .results()
             .findFirst()
             .orElseThrow();
+    String properties = kind == Kind.STORAGE ? KEPT_FILES : PROPERTIES;
     files.put(
         "pom.xml",
         Templates.pom(
-            group, name, new Templates.Sections(PROPERTIES, dependencies.group(), "", "drop-in")));
+            group, name, new Templates.Sections(properties, dependencies.group(), "", "drop-in")));
     return files;
   }
 
