@@ -185,15 +185,14 @@ public final class Recovery {
     if (begun != null) {
       return load(view, revision, witness, begun.loader, List.of(begun.part));
     }
-    long first = firstRevision(view);
-    int count = first > revision ? 1 : Math.max(1, lanes.size() * PARTS_PER_LANE);
+    StoredRevisions stored = new StoredRevisions(view, revision);
+    long first = stored.firstFrom(0);
+    int count = first >= revision ? 1 : Math.max(1, lanes.size() * PARTS_PER_LANE);
     IndexLoader loader = index.loader(count);
     List<HistoryPart> parts = new ArrayList<>();
-    long step = Math.ceilDiv(Math.max(0, revision - first + 1), count);
+    long[] bounds = loader.divide(first, revision, stored);
     for (int i = 0; i < count; i++) {
-      long from = first + i * step;
-      long to = Math.min(revision + 1, from + step);
-      parts.add(new HistoryPart(from, to, loader, i));
+      parts.add(new HistoryPart(bounds[i], bounds[i + 1], loader, i));
     }
     return load(view, revision, witness, loader, parts);
   }
@@ -251,9 +250,25 @@ public final class Recovery {
     }
   }
 
-  private static long firstRevision(StorageView view) {
-    try (Cursor cursor = view.scan(Tables.REVISIONS, Bytes.EMPTY, Bytes.EMPTY)) {
-      return cursor.next() ? HistoryPart.revisionOf(cursor.key()).main() : Long.MAX_VALUE;
+  /** The view may have records after {@code newest}, which do not count. */
+  private record StoredRevisions(StorageView view, long newest) implements IndexLoader.Revisions {
+    @Override
+    public long firstFrom(long revision) {
+      Bytes from = revision == 0 ? Bytes.EMPTY : RevisionKey.firstOf(revision);
+      long found = first(view.scan(Tables.REVISIONS, from, Bytes.EMPTY), newest);
+      return Math.min(newest, Math.max(revision, found));
+    }
+
+    @Override
+    public long lastBefore(long revision) {
+      return first(
+          view.scanReverse(Tables.REVISIONS, Bytes.EMPTY, RevisionKey.firstOf(revision)), 0);
+    }
+
+    private static long first(Cursor records, long otherwise) {
+      try (records) {
+        return records.next() ? HistoryPart.revisionOf(records.key()).main() : otherwise;
+      }
     }
   }
 }

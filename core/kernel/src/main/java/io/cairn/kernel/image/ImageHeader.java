@@ -70,9 +70,10 @@ record ImageHeader(
     return header;
   }
 
-  void write(DiskFile file) throws IOException {
+  /** Writes the header for leaves of the given {@linkplain LeafEncoder#version version}. */
+  void write(DiskFile file, int version) throws IOException {
     byte[] bytes = new byte[BYTES];
-    ByteBuffer out = ByteBuffer.wrap(bytes).putLong(MAGIC).putInt(LeafEncoder.VERSION);
+    ByteBuffer out = ByteBuffer.wrap(bytes).putLong(MAGIC).putInt(version);
     out.putLong(owner.clusterId()).putLong(owner.memberId());
     out.putLong(owner.incarnation()).putLong(owner.engine());
     out.putLong(from).putLong(to).putLong(compacted).putInt(anchor);

@@ -141,6 +141,7 @@ public final class ImageLoader {
         "the storage engine has a different history");
     LeafDecoder.decode(
         index,
+        header.to(),
         () -> {
           requireMemory();
           return frames.next();

@@ -109,7 +109,7 @@ final class ImageWriter {
       ImageHeader header =
           new ImageHeader(
               location.owner(), from, to, compacted, anchor, scanCost, frames.checksum());
-      header.write(file);
+      header.write(file, encoder.version());
       return header;
     }
   }

@@ -17,16 +17,19 @@ import org.jspecify.annotations.Nullable;
 @OnLane("owner")
 final class ChangedRecords {
   private final PageSlab slab;
+  private final RevisionCodes codes;
   private final RevisionKey from;
   private final long to;
   private final int limit;
   private final PriorityQueue<RevisionKey> newestFirst = new PriorityQueue<>(ORDER.reversed());
   private long stepsLeft;
 
-  ChangedRecords(PageSlab slab, RevisionKey from, long to, int limit, long stepsMax) {
+  ChangedRecords(
+      PageSlab slab, RevisionCodes codes, RevisionKey from, long to, int limit, long stepsMax) {
     this.slab = slab;
-    this.from = from;
-    this.to = to;
+    this.codes = codes;
+    this.from = new RevisionKey(codes.code(from.main()), from.sub(), from.tombstone());
+    this.to = codes.code(to);
     this.limit = limit;
     this.stepsLeft = stepsMax;
   }
@@ -39,7 +42,11 @@ final class ChangedRecords {
         addChanges(keys);
       }
     }
-    return stepsLeft < 0 ? null : newestFirst.stream().sorted(ORDER).toList();
+    return stepsLeft < 0 ? null : newestFirst.stream().sorted(ORDER).map(this::decode).toList();
+  }
+
+  private RevisionKey decode(RevisionKey coded) {
+    return new RevisionKey(codes.revision(coded.main()), coded.sub(), coded.tombstone());
   }
 
   private void addChanges(IndexCursor key) {

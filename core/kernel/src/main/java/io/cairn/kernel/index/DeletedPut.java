@@ -54,6 +54,7 @@ record DeletedPut(KeyRecord record, long size) {
 
   /** Returns the code for the tombstone with this sub revision, or {@link #UNFOLDED}. */
   long code(int tombstoneSub) {
+    // A negative distance, which an unordered create revision can have, gives UNFOLDED.
     long code = record.modRevision() - record.createRevision();
     code = prepend(record.version() - 1, code);
     code = prepend(record.sub(), code);

@@ -41,7 +41,7 @@ public record DeletionCost(long addedBytes, long keptBytes) {
       long row = Page.row(s, b, i);
       boolean hasHistory = Page.link(s, b, row) != 0;
       if (Page.version(s, b, row) != 0) {
-        revisions |= Page.mod(s, b, row);
+        revisions |= Page.create(s, b, row) | Page.mod(s, b, row);
         subs |= Page.sub(s, b, row);
         leaseWidth = Math.max(leaseWidth, Page.width(Page.lease(s, b, row)));
         linkWidth = hasHistory ? Page.linkWidth(s, b) : linkWidth;

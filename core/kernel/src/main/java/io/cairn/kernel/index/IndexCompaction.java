@@ -36,7 +36,12 @@ public final class IndexCompaction {
   private final TreeEditor editor;
   private final HistoryPages history;
   private final List<LeafPacking.Pass> packing;
+  private final RevisionCodes codes;
   private final long compactRevision;
+
+  /** The code of the compact revision. */
+  private final long floor;
+
   private final int longFrom;
   private final RecordCounts counts;
   private final PageRows rows = new PageRows(false);
@@ -64,6 +69,7 @@ public final class IndexCompaction {
       TreeEditor editor,
       HistoryPages history,
       List<LeafPacking.Pass> packing,
+      RevisionCodes codes,
       long compactRevision,
       int longFrom,
       RecordCounts counts) {
@@ -72,7 +78,9 @@ public final class IndexCompaction {
     this.editor = editor;
     this.history = history;
     this.packing = packing;
+    this.codes = codes;
     this.compactRevision = compactRevision;
+    this.floor = codes.code(compactRevision);
     this.longFrom = longFrom;
   }
 
@@ -156,12 +164,11 @@ public final class IndexCompaction {
     for (int i = Page.count(s, b) - 1; i >= 0; i--) {
       long row = Page.row(s, b, i);
       int link = Page.link(s, b, row);
-      boolean superseded = Page.mod(s, b, row) <= compactRevision;
+      boolean superseded = Page.mod(s, b, row) <= floor;
       if (link != 0
           && HistoryPages.isLongerThan(slab, link, longFrom)
-          && loses(HistoryPages.seek(slab, link, compactRevision), superseded)) {
-        return new LongChain(
-            slab, editor, history, compactRevision, Tree.key(slab, leaf, i), superseded);
+          && loses(HistoryPages.seek(slab, link, floor), superseded)) {
+        return new LongChain(slab, editor, history, floor, Tree.key(slab, leaf, i), superseded);
       }
     }
     return null;
@@ -172,14 +179,14 @@ public final class IndexCompaction {
       long row = Page.row(s, b, i);
       long mod = Page.mod(s, b, row);
       boolean tombstone = Page.version(s, b, row) == 0;
-      if (tombstone && mod < compactRevision) {
+      if (tombstone && mod < floor) {
         return true;
       }
-      if (mod == compactRevision && Page.isFolded(s, b, row)) {
+      if (mod == floor && Page.isFolded(s, b, row)) {
         return true;
       }
       int link = Page.link(s, b, row);
-      if (link != 0 && trims(link, mod <= compactRevision)) {
+      if (link != 0 && trims(link, mod <= floor)) {
         return true;
       }
     }
@@ -194,7 +201,7 @@ public final class IndexCompaction {
    *     the whole chain
    */
   private boolean trims(int link, boolean superseded) {
-    int reached = HistoryPages.seek(slab, link, compactRevision);
+    int reached = HistoryPages.seek(slab, link, floor);
     visited++;
     return reached != 0
         && (loses(reached, superseded)
@@ -208,7 +215,7 @@ public final class IndexCompaction {
   private boolean loses(int newest, boolean superseded) {
     boolean found = superseded;
     for (int id = newest; id != 0; id = HistoryPages.link(slab, id)) {
-      if (!LongChain.stays(slab, id, compactRevision, found)) {
+      if (!LongChain.stays(slab, id, floor, found)) {
         return true;
       }
       found = true;
@@ -222,7 +229,7 @@ public final class IndexCompaction {
     keptCount = 0;
     goneCount = 0;
     for (int id = link; id != 0; id = HistoryPages.link(slab, id)) {
-      if (LongChain.stays(slab, id, compactRevision, found)) {
+      if (LongChain.stays(slab, id, floor, found)) {
         if (keptCount == kept.length) {
           kept = Arrays.copyOf(kept, keptCount * 2);
         }
@@ -233,7 +240,7 @@ public final class IndexCompaction {
         }
         gone[goneCount++] = id;
       }
-      found |= HistoryPages.main(slab, id) <= compactRevision;
+      found |= HistoryPages.main(slab, id) <= floor;
     }
     visited += keptCount + goneCount;
   }
@@ -241,25 +248,25 @@ public final class IndexCompaction {
   /** Compacts the history of an unpacked row. Returns whether the key remains in the index. */
   private boolean compactRow(int i, DroppedRecords sink) {
     int link = rows.link[i];
-    boolean superseded = rows.mod[i] <= compactRevision;
+    boolean superseded = rows.mod[i] <= floor;
     int keyLength = rows.length[i] + rows.tailLength[i];
     DeletedPut put = DeletedPut.of(rows, i);
     if (put != null) {
       if (superseded) {
         dropped++;
         counts.dropPut(RecordSize.counted(keyLength, rows.valueLength[i]));
-        sink.dropped(put.record().modRevision(), put.record().sub(), false);
+        sink.dropped(codes.revision(put.record().modRevision()), put.record().sub(), false);
         rows.setColumns(i, 0, rows.mod[i], 0, rows.sub[i], 0, 0, 0);
       }
     } else if (link != 0 && trims(link, superseded)) {
       split(link, superseded);
       rows.link[i] = rewriteChain(keyLength, sink);
     }
-    boolean stays = rows.version[i] != 0 || rows.mod[i] >= compactRevision;
+    boolean stays = rows.version[i] != 0 || rows.mod[i] >= floor;
     if (!stays) {
       dropped++;
       counts.addDeletions(-1, keyLength);
-      sink.dropped(rows.mod[i], rows.sub[i], true);
+      sink.dropped(codes.revision(rows.mod[i]), rows.sub[i], true);
     }
     return stays;
   }
@@ -289,7 +296,8 @@ public final class IndexCompaction {
     } else {
       counts.dropPut(RecordSize.counted(keyLength, slab, id));
     }
-    sink.dropped(HistoryPages.main(slab, id), HistoryPages.sub(slab, id), isDeletion);
+    sink.dropped(
+        codes.revision(HistoryPages.main(slab, id)), HistoryPages.sub(slab, id), isDeletion);
     history.release(id);
   }
 }

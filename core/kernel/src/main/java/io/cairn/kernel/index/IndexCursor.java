@@ -24,7 +24,12 @@ public final class IndexCursor {
 
   private final PageSlab slab;
   private final KeyRange range;
-  private final long revision;
+  private final RevisionCodes codes;
+  private final boolean isLatest;
+
+  /** The code of the revision that is read. {@link #create} and {@link #main} are codes too. */
+  private final long visible;
+
   private final int keyFrom;
   private final int[] path = new int[DEPTH_MAX];
   private final int[] slot = new int[DEPTH_MAX];
@@ -44,15 +49,18 @@ public final class IndexCursor {
   /** The {@link RecordSize} of the older record that was read, or -1 for the newest record. */
   private long olderSize = -1;
 
-  IndexCursor(PageSlab slab, int root, KeyRange range, long revision) {
-    this(slab, root, range, revision, 0);
+  IndexCursor(PageSlab slab, int root, RevisionCodes codes, KeyRange range, long revision) {
+    this(slab, root, codes, range, revision, 0);
   }
 
   /** A cursor whose {@link #key} omits the first {@code keyFrom} bytes. */
-  IndexCursor(PageSlab slab, int root, KeyRange range, long revision, int keyFrom) {
+  IndexCursor(
+      PageSlab slab, int root, RevisionCodes codes, KeyRange range, long revision, int keyFrom) {
     this.slab = slab;
     this.range = range;
-    this.revision = revision;
+    this.codes = codes;
+    this.isLatest = revision == IndexReader.LATEST;
+    this.visible = codes.code(revision);
     this.keyFrom = keyFrom;
     this.page = root;
     this.memory = slab.memory(root);
@@ -78,7 +86,7 @@ public final class IndexCursor {
    * range.
    */
   public boolean next() {
-    while (nextRow(revision == IndexReader.LATEST)) {
+    while (nextRow(isLatest)) {
       if (read(Page.row(memory, base, index))) {
         return true;
       }
@@ -114,7 +122,7 @@ public final class IndexCursor {
     }
   }
 
-  /** Returns the revision at which the current key was last put or deleted. */
+  /** Returns the code of the revision at which the current key was last put or deleted. */
   long newestChange() {
     return Page.mod(memory, base, Page.row(memory, base, index));
   }
@@ -139,7 +147,7 @@ public final class IndexCursor {
   private boolean read(long row) {
     main = Page.mod(memory, base, row);
     version = Page.version(memory, base, row);
-    if (main <= revision) {
+    if (main <= visible) {
       if (version == 0) {
         return false;
       }
@@ -155,9 +163,9 @@ public final class IndexCursor {
       create = put.record().createRevision();
       sub = put.record().sub();
       olderSize = put.size();
-      return main <= revision;
+      return main <= visible;
     }
-    int id = HistoryPages.seek(slab, Page.link(memory, base, row), revision);
+    int id = HistoryPages.seek(slab, Page.link(memory, base, row), visible);
     if (id == 0) {
       return false;
     }
@@ -226,12 +234,12 @@ public final class IndexCursor {
 
   /** The revision of the put that created the key, or recreated it after its last deletion. */
   public long createRevision() {
-    return create;
+    return codes.revision(create);
   }
 
   /** The revision of the put that wrote the key's value. */
   public long modRevision() {
-    return main;
+    return codes.revision(main);
   }
 
   /**
@@ -259,7 +267,8 @@ public final class IndexCursor {
 
   /** The length of the key's encoded record, with or without its value and lease. */
   public int recordLength(boolean withValue) {
-    return RecordSize.encodedLength(withValue ? size() : 0, keyLength(), create, main, version);
+    return RecordSize.encodedLength(
+        withValue ? size() : 0, keyLength(), createRevision(), modRevision(), version);
   }
 
   /** Receives a put or a deletion. */
@@ -270,13 +279,16 @@ public final class IndexCursor {
 
   /** Visits all records of the current key, newest first. */
   public void forEachChange(ChangeVisitor visitor) {
-    visitor.visit(newestChange(), Page.version(memory, base, Page.row(memory, base, index)) == 0);
+    visitor.visit(
+        codes.revision(newestChange()),
+        Page.version(memory, base, Page.row(memory, base, index)) == 0);
     DeletedPut put = deletedPut();
     if (put != null) {
-      visitor.visit(put.record().modRevision(), false);
+      visitor.visit(codes.revision(put.record().modRevision()), false);
     }
     for (int id = history(); id != 0; id = HistoryPages.link(slab, id)) {
-      visitor.visit(HistoryPages.main(slab, id), HistoryPages.version(slab, id) == 0);
+      visitor.visit(
+          codes.revision(HistoryPages.main(slab, id)), HistoryPages.version(slab, id) == 0);
     }
   }
 

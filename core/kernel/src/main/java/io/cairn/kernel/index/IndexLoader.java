@@ -75,6 +75,38 @@ public final class IndexLoader {
     }
   }
 
+  /** Finds the main revisions of the records that will be loaded. */
+  public interface Revisions {
+    /** The first at or after {@code revision}, or the store's revision if there is none. */
+    long firstFrom(long revision);
+
+    /** The last before {@code revision}, or 0. */
+    long lastBefore(long revision);
+  }
+
+  /**
+   * Finds the distances that raises have skipped, and divides the other revisions evenly among the
+   * partitions. Partitions may be filled out of order only after this call.
+   *
+   * @return the first revision of each partition, followed by {@code revision + 1}
+   */
+  public long[] divide(long first, long revision, Revisions stored) {
+    RevisionCoder coder = index.coder();
+    for (long reached = 0; revision - reached >= RevisionCoder.SKIPPED_MIN; ) {
+      long near = stored.lastBefore(reached + RevisionCoder.SKIPPED_MIN);
+      reached = near > reached ? near : stored.firstFrom(reached + 1);
+      coder.reach(reached);
+    }
+    coder.reach(revision);
+    RevisionCodes codes = coder.codes();
+    long from = codes.code(Math.min(first, revision + 1));
+    long end = codes.code(revision + 1);
+    long step = Math.ceilDiv(end - from, partitions.size());
+    long[] bounds = new long[partitions.size() + 1];
+    Arrays.setAll(bounds, i -> codes.revision(Math.min(end, from + i * step)));
+    return bounds;
+  }
+
   /** Returns partition {@code i}. Partitions are numbered in revision order. */
   public Partition partition(int i) {
     return partitions.get(i);
@@ -372,15 +404,21 @@ public final class IndexLoader {
           tombstone || kv.version() > 0, "the record of a put has a version number");
       lastMain = main;
       lastSub = sub;
-      collect(tombstone ? new KeyValue(kv.key(), 0, 0, 0, Bytes.EMPTY, 0) : kv, main, sub);
+      RevisionCoder coder = index.coder();
+      long code = coder.codeOfMain(main);
+      if (tombstone) {
+        collect(new KeyValue(kv.key(), 0, 0, 0, Bytes.EMPTY, 0), 0, code, sub);
+      } else {
+        collect(kv, coder.codeOfCreate(kv.createRevision()), code, sub);
+      }
     }
 
     /** Adds an entry for the tree of leased keys. */
     private void add(Bytes entry) {
-      collect(new KeyValue(entry, 0, 0, 1, Bytes.EMPTY, 0), 0, 0);
+      collect(new KeyValue(entry, 0, 0, 1, Bytes.EMPTY, 0), 0, 0, 0);
     }
 
-    private void collect(KeyValue kv, long main, int sub) {
+    private void collect(KeyValue kv, long create, long main, int sub) {
       LoadRun run = filling;
       if (run == null) {
         run = Objects.requireNonNullElseGet(spareRuns.poll(), LoadRun::new);
@@ -388,7 +426,7 @@ public final class IndexLoader {
       } else if (run.isFull(kv.key().length())) {
         pack(run);
       }
-      run.add(kv, main, sub);
+      run.add(kv, create, main, sub);
     }
 
     private void pack(LoadRun run) {

@@ -22,15 +22,22 @@ public final class IndexView implements IndexReader, AutoCloseable {
 
   private final PageSlab slab;
   private final IndexRoot root;
+  private final RevisionCodes codes;
   private final PastCounts pastCounts;
   private final ReaderSlots.Block block;
   private final int slot;
 
   IndexView(
-      PageSlab slab, IndexRoot root, PastCounts pastCounts, ReaderSlots.Block block, int slot) {
+      PageSlab slab,
+      IndexRoot root,
+      RevisionCodes codes,
+      PastCounts pastCounts,
+      ReaderSlots.Block block,
+      int slot) {
     this.pastCounts = pastCounts;
     this.slab = slab;
     this.root = root;
+    this.codes = codes;
     this.block = block;
     this.slot = slot;
   }
@@ -40,14 +47,19 @@ public final class IndexView implements IndexReader, AutoCloseable {
     return root;
   }
 
+  RevisionCodes codes() {
+    return codes;
+  }
+
   @Override
   public @Nullable KeyRecord get(Bytes key, long revision) {
-    return Tree.get(slab, root.page(), key, revision);
+    KeyRecord found = Tree.get(slab, root.page(), key, codes.code(revision));
+    return found == null ? null : codes.decode(found);
   }
 
   @Override
   public IndexCursor scan(KeyRange range, long revision) {
-    return new IndexCursor(slab, root.page(), range, revision);
+    return new IndexCursor(slab, root.page(), codes, range, revision);
   }
 
   @Override
@@ -87,13 +99,12 @@ public final class IndexView implements IndexReader, AutoCloseable {
    */
   public @Nullable List<RevisionKey> changes(
       KeyRange range, RevisionKey from, long to, int limit, long stepsMax) {
-    return new ChangedRecords(slab, from, to, limit, stepsMax)
-        .of(new IndexCursor(slab, root.page(), range, LATEST));
+    return new ChangedRecords(slab, codes, from, to, limit, stepsMax).of(scan(range, LATEST));
   }
 
   /** Measures what deletions take of the index. This method scans the whole index. */
   public DeletionCost deletionCost(long compactRevision) {
-    return DeletionCost.of(slab, root.page(), compactRevision);
+    return DeletionCost.of(slab, root.page(), codes.code(compactRevision));
   }
 
   /** Unpins the state. Must be called exactly once. */

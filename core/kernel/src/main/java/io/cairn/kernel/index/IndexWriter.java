@@ -31,28 +31,37 @@ public final class IndexWriter implements IndexReader {
   private final TreeEditor editor;
   private final LeasedKeys leased;
   private final HistoryPages history;
+  private final RevisionCoder coder;
   private final LeafPacking packing;
   private final RecordCounts counts = new RecordCounts();
   private long newest;
 
   IndexWriter(
-      KeyIndex index, PageSlab slab, TreeEditor editor, LeasedKeys leased, HistoryPages history) {
+      KeyIndex index,
+      PageSlab slab,
+      TreeEditor editor,
+      LeasedKeys leased,
+      HistoryPages history,
+      RevisionCoder coder) {
     this.index = index;
     this.slab = slab;
     this.editor = editor;
     this.leased = leased;
     this.history = history;
+    this.coder = coder;
     this.packing = new LeafPacking(slab, editor, index::isMemoryShort);
   }
 
   @Override
   public @Nullable KeyRecord get(Bytes key, long revision) {
-    return Tree.get(slab, editor.root(), key, revision);
+    RevisionCodes codes = coder.codes();
+    KeyRecord found = Tree.get(slab, editor.root(), key, codes.code(revision));
+    return found == null ? null : codes.decode(found);
   }
 
   @Override
   public IndexCursor scan(KeyRange range, long revision) {
-    return new IndexCursor(slab, editor.root(), range, revision);
+    return new IndexCursor(slab, editor.root(), coder.codes(), range, revision);
   }
 
   @Override
@@ -78,7 +87,7 @@ public final class IndexWriter implements IndexReader {
       return false;
     }
     long row = Page.row(s, b, i);
-    long mod = Page.mod(s, b, row);
+    long mod = coder.codes().revision(Page.mod(s, b, row));
     return mod > main || (mod == main && Page.sub(s, b, row) >= sub);
   }
 
@@ -97,9 +106,10 @@ public final class IndexWriter implements IndexReader {
 
   /** Records a put, and reports the revision of the key's previous value, if it had one. */
   public KeyRecord put(
-      Bytes key, long main, int sub, int valueLength, long lease, Replaced replaced) {
+      Bytes key, long revision, int sub, int valueLength, long lease, Replaced replaced) {
     InvariantViolation.check(!key.isEmpty(), "the key is not empty");
-    newest = Math.max(newest, main);
+    newest = Math.max(newest, revision);
+    long main = coder.codeOfMain(revision);
     counts.addPuts(1, RecordSize.counted(key.length(), valueLength));
     byte[] array = key.array();
     int leaf = editor.descend(array, key.offset(), key.length());
@@ -110,12 +120,13 @@ public final class IndexWriter implements IndexReader {
       editor.insert(-i - 1, array, key.offset(), key.length(), main, sub, valueLength, lease);
       packing.absorbSplit(key);
       leased.move(key, 0, lease);
-      return new KeyRecord(main, main, sub, 1);
+      return new KeyRecord(revision, revision, sub, 1);
     }
     long row = Page.row(s, b, i);
     long version = Page.version(s, b, row);
+    RevisionCodes codes = coder.codes();
     if (version != 0) {
-      replaced.revision(Page.mod(s, b, row), Page.sub(s, b, row));
+      replaced.revision(codes.revision(Page.mod(s, b, row)), Page.sub(s, b, row));
     }
     leased.move(key, Page.lease(s, b, row), lease);
     int older = supersede(s, b, row, main, sub);
@@ -125,16 +136,16 @@ public final class IndexWriter implements IndexReader {
     }
     editor.update(i, create, main, version + 1, sub, valueLength, lease, older);
     packing.absorbSplit(key);
-    return new KeyRecord(create, main, sub, version + 1);
+    return new KeyRecord(codes.revision(create), revision, sub, version + 1);
   }
 
   /**
-   * Records that {@code key} was deleted as change {@code sub} of revision {@code main}.
+   * Records that {@code key} was deleted as change {@code sub} of {@code revision}.
    *
    * @return the key's previous record; null if the key did not exist, in which case nothing is
    *     recorded
    */
-  public @Nullable KeyRecord tombstone(Bytes key, long main, int sub) {
+  public @Nullable KeyRecord tombstone(Bytes key, long revision, int sub) {
     byte[] array = key.array();
     int leaf = Tree.leaf(slab, editor.root(), array, key.offset(), key.length());
     PageMemory s = slab.memory(leaf);
@@ -143,7 +154,8 @@ public final class IndexWriter implements IndexReader {
     if (i < 0 || Page.version(s, b, Page.row(s, b, i)) == 0) {
       return null;
     }
-    newest = Math.max(newest, main);
+    newest = Math.max(newest, revision);
+    long main = coder.codeOfMain(revision);
     counts.addDeletions(1, key.length());
     int owned = editor.descend(array, key.offset(), key.length());
     s = slab.memory(owned);
@@ -170,7 +182,7 @@ public final class IndexWriter implements IndexReader {
     } else {
       packing.absorbSplit(key);
     }
-    return before;
+    return coder.codes().decode(before);
   }
 
   /**
@@ -217,6 +229,7 @@ public final class IndexWriter implements IndexReader {
   public IndexRoot publish(long revision) {
     InvariantViolation.check(revision >= newest, "a batch is published at its newest revision");
     newest = revision;
+    coder.reach(revision);
     return index.publish(editor.root(), revision, counts);
   }
 
@@ -241,8 +254,10 @@ public final class IndexWriter implements IndexReader {
    * records. Tests use this method to vary the threshold.
    */
   IndexCompaction compaction(long compactRevision, int longFrom) {
+    // Otherwise the code of the compact revision could later go to an earlier or later one.
+    coder.reach(compactRevision);
     return new IndexCompaction(
-        slab, editor, history, packingPasses(), compactRevision, longFrom, counts);
+        slab, editor, history, packingPasses(), coder.codes(), compactRevision, longFrom, counts);
   }
 
   List<LeafPacking.Pass> packingPasses() {

@@ -33,7 +33,8 @@ public final class KeyIndex implements AutoCloseable {
   private final LeasedKeys leased = new LeasedKeys(slab, reclamation, this::isMemoryShort);
   private final HistoryPages history = new HistoryPages(slab, reclamation::retire);
   private final PastCounts pastCounts = new PastCounts(PastCounts::scan);
-  private final IndexWriter writer = new IndexWriter(this, slab, editor, leased, history);
+  private final RevisionCoder coder = new RevisionCoder();
+  private final IndexWriter writer = new IndexWriter(this, slab, editor, leased, history, coder);
 
   /** The newest published state. Written by the writer, read by all. */
   private volatile IndexRoot published;
@@ -167,7 +168,7 @@ public final class KeyIndex implements AutoCloseable {
         continue;
       }
       if (reclamation.mayRead(root.epoch())) {
-        return new IndexView(slab, root, pastCounts, block, slot);
+        return new IndexView(slab, root, coder.codes(), pastCounts, block, slot);
       }
       block.release(slot);
       return null;
@@ -231,6 +232,10 @@ public final class KeyIndex implements AutoCloseable {
 
   Reclamation reclamation() {
     return reclamation;
+  }
+
+  RevisionCoder coder() {
+    return coder;
   }
 
   HistoryPages history() {

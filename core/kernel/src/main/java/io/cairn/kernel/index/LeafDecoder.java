@@ -5,6 +5,8 @@ import io.cairn.spi.environment.OnLane;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,18 +62,27 @@ public final class LeafDecoder {
    * Loads the encoded keys into {@code index}, which must be empty. The new pages belong to the
    * writer's current, unpublished batch, so the caller can still modify them in place. The caller
    * must publish that batch. After a failure the index can only be closed.
+   *
+   * @param revision that of the state from which the last piece was encoded
    */
-  public static void decode(KeyIndex index, Pieces pieces) throws IOException {
-    new LeafDecoder(index, pieces).decodeAll();
+  public static void decode(KeyIndex index, long revision, Pieces pieces) throws IOException {
+    index.coder().restore(new LeafDecoder(index, pieces).decodeAll(), revision);
   }
 
-  private void decodeAll() throws IOException {
+  private RevisionCodes decodeAll() throws IOException {
+    List<RevisionCodes.Span> spans = new ArrayList<>();
     while (hasItem()) {
-      addLeaf(decodeLeaf());
+      if (in.get(in.position()) == 0) {
+        addLeaf(decodeLeaf());
+      } else {
+        boolean isOrdered = in.get() == LeafEncoder.ORDERED_SPAN;
+        spans.add(new RevisionCodes.Span(takeNumber(), takeNumber(), takeNumber(), isOrdered));
+      }
     }
     history.seal();
     reversed.seal();
     loader.install(leaves);
+    return spans.isEmpty() ? RevisionCodes.IDENTITY : new RevisionCodes(spans);
   }
 
   private int decodeLeaf() throws IOException {

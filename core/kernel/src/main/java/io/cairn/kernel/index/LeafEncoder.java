@@ -5,6 +5,7 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * later state. Rows may move between leaves, and those that have been encoded are left out.
  *
  * <p>The encoding is a sequence of items, none of which spans two pieces. A leaf is followed by the
- * items of its rows, in the order of the rows: first the tail of a long key, then the history.
+ * items of its rows, in the order of the rows: first the tail of a long key, then the history. The
+ * spans of the {@link RevisionCodes} come last, unless each revision is its own code.
  *
  * <table>
  *   <caption>Items</caption>
@@ -26,18 +28,26 @@ import org.jspecify.annotations.Nullable;
  *   <tr><th>history record</th><td>main revision, create revision, version, size, and {@code 2 *
  * subRevision + more}, where {@code more} is 1 if an older record follows and 0 otherwise. Each is
  * a variable-length integer</td></tr>
+ *   <tr><th>span</th><td>a byte that begins no leaf: 1 for an ordered span, and otherwise 2. Then
+ * its revision, code and length as variable-length integers</td></tr>
  * </table>
  */
 @OnLane("owner")
 public final class LeafEncoder {
   /** The version of the encoding. It also covers the layout of {@link Page}. */
-  public static final int VERSION = 3;
+  public static final int VERSION = 4;
 
-  /** The oldest version that can be decoded. It differs only in having no {@link DeletedPut}. */
+  /** The version that differs only in having no spans. */
+  private static final int VERSION_WITHOUT_SPANS = 3;
+
+  /** The oldest version that can be decoded. It also has no {@link DeletedPut}. */
   public static final int VERSION_MIN = 2;
 
   /** The maximum size of one encoded item: a leaf, a page of a long key, or a history record. */
   public static final int ITEM_BYTES_MAX = Page.SIZE;
+
+  static final byte ORDERED_SPAN = 1;
+  static final byte UNORDERED_SPAN = 2;
 
   private final PageSlab slab;
 
@@ -50,6 +60,10 @@ public final class LeafEncoder {
   /** The start of the key range of the next leaf; null after the last leaf. */
   private @Nullable Bytes fence = Bytes.EMPTY;
 
+  /** The spans of the state from which the last leaf was copied. */
+  private List<RevisionCodes.Span> spans = List.of();
+
+  private int nextSpan;
   private int nextRow;
   private int tailPage;
   private int tailBytes;
@@ -81,11 +95,25 @@ public final class LeafEncoder {
         chain = Page.link(leaf, 0, row);
       } else if (fence != null) {
         encodeLeaf(view, fence, out);
+      } else if (nextSpan < spans.size()) {
+        encodeSpan(spans.get(nextSpan++), out);
       } else {
         return false;
       }
     }
     return true;
+  }
+
+  /** The oldest version that describes the complete output, so that older releases can use it. */
+  public int version() {
+    return spans.isEmpty() ? VERSION_WITHOUT_SPANS : VERSION;
+  }
+
+  private static void encodeSpan(RevisionCodes.Span span, ByteBuffer out) {
+    out.put(span.isOrdered() ? ORDERED_SPAN : UNORDERED_SPAN);
+    appendNumber(span.revision(), out);
+    appendNumber(span.code(), out);
+    appendNumber(span.length(), out);
   }
 
   private void encodeLeaf(IndexView view, Bytes from, ByteBuffer out) {
@@ -99,6 +127,9 @@ public final class LeafEncoder {
       rows.write(encoded, rows.count, leaf, 0, Page.epoch(leaf, 0));
     }
     fence = place.fence();
+    if (fence == null && !view.codes().isIdentity()) {
+      spans = view.codes().spans();
+    }
     nextRow = 0;
     int count = Page.count(leaf, 0);
     if (count > 0) {

@@ -61,7 +61,8 @@ final class LeasedKeys {
    */
   static IndexCursor scan(PageSlab slab, int root, long lease) {
     KeyRange range = KeyRange.prefix(entry(lease, Bytes.EMPTY));
-    return new IndexCursor(slab, root, range, IndexReader.LATEST, Long.BYTES);
+    return new IndexCursor(
+        slab, root, RevisionCodes.IDENTITY, range, IndexReader.LATEST, Long.BYTES);
   }
 
   /** Moves a key from one lease to another. A lease id of 0 means no lease. */

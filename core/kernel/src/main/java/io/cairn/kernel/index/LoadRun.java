@@ -63,7 +63,7 @@ final class LoadRun {
   }
 
   /** Adds a record. A tombstone has version 0. */
-  void add(KeyValue kv, long main, int subRevision) {
+  void add(KeyValue kv, long created, long main, int subRevision) {
     Bytes key = kv.key();
     if (count == at.length) {
       grow();
@@ -75,7 +75,7 @@ final class LoadRun {
     key.copyTo(keys, keyBytes);
     at[count] = keyBytes;
     length[count] = size;
-    create[count] = kv.createRevision();
+    create[count] = created;
     mod[count] = main;
     version[count] = kv.version();
     sub[count] = subRevision;

@@ -24,7 +24,7 @@ package io.cairn.kernel.index;
  *     a tail)</td></tr>
  *   <tr><th>leaf</th><td>create revision, modification revision (main), version, sub, length of the
  *     value, lease, history link. Each column is as wide as the page's
- *     largest number needs, 0 bytes if all are 0.
+ *     largest number needs, 0 bytes if all are 0. Revisions are stored as {@link RevisionCodes}.
  *     A version of 0 marks a tombstone, whose unused columns may hold a {@link DeletedPut}.</td></tr>
  *   <tr><th>inner</th><td>child page (4), number of live keys below it (8). A row's key is the
  *     smallest that may be found below the child; the first row has none.</td></tr>
@@ -270,13 +270,13 @@ final class Page {
   static boolean columnsHold(
       PageMemory s,
       long b,
-      long mod,
+      long revisions,
       long version,
       int sub,
       int valueLength,
       long lease,
       int link) {
-    return width(mod) <= revisionWidth(s, b)
+    return width(revisions) <= revisionWidth(s, b)
         && width(version) <= versionWidth(s, b)
         && width(sub) <= subWidth(s, b)
         && width(valueLength) <= valueWidth(s, b)

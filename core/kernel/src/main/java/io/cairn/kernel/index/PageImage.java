@@ -58,7 +58,7 @@ final class PageImage {
     int links = 0;
     int alive = 0;
     for (int i = from; i < to; i++) {
-      mods |= rows.mod[i];
+      mods |= rows.create[i] | rows.mod[i];
       versions |= rows.version[i];
       subs |= rows.sub[i];
       values |= rows.valueLength[i];

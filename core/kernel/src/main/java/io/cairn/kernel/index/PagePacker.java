@@ -84,7 +84,7 @@ final class PagePacker {
       prefix = shared;
       heapBytes = rows.heapBytes(0, rows.count, shared);
     }
-    mods |= rows.mod[i];
+    mods |= rows.create[i] | rows.mod[i];
     versions |= rows.version[i];
     subs |= rows.sub[i];
     values |= rows.valueLength[i];

@@ -243,7 +243,7 @@ final class PageRows {
     long leases = 0;
     int links = 0;
     for (int i = from; i < to; i++) {
-      mods |= mod[i];
+      mods |= create[i] | mod[i];
       versions |= version[i];
       subs |= sub[i];
       values |= valueLength[i];

@@ -119,7 +119,7 @@ final class TreeEditor {
     int leaf = path[depth];
     PageMemory s = memory(leaf);
     long b = base(leaf);
-    if (Page.columnsHold(s, b, mod, version, sub, valueLength, lease, link)) {
+    if (Page.columnsHold(s, b, create | mod, version, sub, valueLength, lease, link)) {
       Page.setColumns(s, b, Page.row(s, b, i), create, mod, version, sub, valueLength, lease, link);
       return false;
     }

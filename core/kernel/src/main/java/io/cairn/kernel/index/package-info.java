@@ -9,6 +9,9 @@
  * them. Inner pages count the live keys below them, so counting a range takes O(log n). A second
  * tree has the keys of each lease.
  *
+ * <p>The public methods take and return revisions. Pages, and the classes that work on them, have
+ * {@link io.cairn.kernel.index.RevisionCodes} in their place, which omit what a raise has skipped.
+ *
  * <pre>{@code
  * // apply lane                                     // any thread
  * KeyRecord now = index.writer().put(key, 7, 0);    IndexView view = index.tryView(root);

@@ -9,8 +9,6 @@ import io.cairn.kernel.index.LeafEncoder;
 import io.cairn.spi.environment.DiskFile;
 import io.cairn.virtualtime.VirtualDisk;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -19,7 +17,7 @@ final class ImageHeaderTest {
       new ImageHeader(new ImageLocation.Owner(1, 2, 3, 4), 5, 6, 7, 8, 9, 10);
 
   @ParameterizedTest
-  @ValueSource(ints = {2, LeafEncoder.VERSION})
+  @ValueSource(ints = {2, 3, LeafEncoder.VERSION})
   void versionWithTheSameLayoutOfLeavesIsRead(int version) throws IOException {
     assertThat(readAs(version)).isEqualTo(HEADER);
   }
@@ -34,12 +32,7 @@ final class ImageHeaderTest {
     VirtualDisk disk = new VirtualDisk();
     disk.replace("image", new byte[0]);
     try (DiskFile file = disk.open("image")) {
-      HEADER.write(file);
-      byte[] bytes = disk.content("image");
-      ByteBuffer changed = ByteBuffer.wrap(bytes).putInt(Long.BYTES, version);
-      CRC32C crc = new CRC32C();
-      crc.update(bytes, 0, bytes.length - Integer.BYTES);
-      file.write(0, changed.putInt(bytes.length - Integer.BYTES, (int) crc.getValue()));
+      HEADER.write(file, version);
       return ImageHeader.read(file);
     }
   }

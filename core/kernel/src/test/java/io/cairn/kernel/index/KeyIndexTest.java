@@ -38,6 +38,7 @@ final class KeyIndexTest {
     final IndexModel model = new IndexModel();
     final Random random;
     final RandomKeys keys;
+    final List<Long> written = new ArrayList<>();
     long revision;
     long compactRevision;
 
@@ -49,7 +50,8 @@ final class KeyIndexTest {
 
     /** Writes one revision with one or a few changes. */
     void change() {
-      revision++;
+      revision += random.nextInt(150) == 0 ? random.nextLong(1, 1L << 45) : 1;
+      written.add(revision);
       int subs = random.nextInt(10) == 0 ? 1 + random.nextInt(300) : 1;
       for (int sub = 0; sub < subs; sub++) {
         Bytes key = keys.key();
@@ -106,7 +108,7 @@ final class KeyIndexTest {
     }
 
     void compact() {
-      compactRevision += random.nextLong(revision - compactRevision + 1);
+      compactRevision = between(compactRevision, revision);
       Set<String> expected = model.compact(compactRevision);
       Set<String> dropped = new TreeSet<>();
       int longFrom = random.nextBoolean() ? IndexCompaction.LONG : random.nextInt(4);
@@ -130,9 +132,16 @@ final class KeyIndexTest {
     }
 
     long readable() {
-      return random.nextInt(3) == 0
-          ? IndexReader.LATEST
-          : compactRevision + random.nextLong(revision - compactRevision + 1);
+      return random.nextInt(3) == 0 ? IndexReader.LATEST : between(compactRevision, revision);
+    }
+
+    /** Most revisions have been skipped, so this prefers those near a change. */
+    long between(long first, long last) {
+      List<Long> changes = written.stream().filter(each -> each >= first && each <= last).toList();
+      return changes.isEmpty() || random.nextInt(8) == 0
+          ? first + random.nextLong(last - first + 1)
+          : Math.clamp(
+              changes.get(random.nextInt(changes.size())) + random.nextInt(-1, 3), first, last);
     }
   }
 
@@ -255,9 +264,7 @@ final class KeyIndexTest {
         while (pinned.size() > 1 + world.random.nextInt(8)) {
           Pinned oldest = pinned.remove(world.random.nextInt(pinned.size()));
           for (int i = 0; i < 4; i++) {
-            long at =
-                oldest.compactRevision
-                    + world.random.nextLong(oldest.revision - oldest.compactRevision + 1);
+            long at = world.between(oldest.compactRevision, oldest.revision);
             compare(oldest.view, oldest.model, world.keys.range(), at);
           }
           compareLeases(oldest.view, oldest.model);

@@ -32,11 +32,15 @@ final class LeafEncodingTest {
     }
   }
 
+  private static final long RAISE = 3_000_000_000_000L;
+
   private final KeyIndex original = new KeyIndex();
   private final KeyIndex copy = new KeyIndex();
   private final List<Bytes> keys = new ArrayList<>();
   private final List<Change> changes = new ArrayList<>();
   private long revision = 1;
+  private long encodedRevision;
+  private int encodedVersion;
 
   @AfterEach
   void close() {
@@ -48,9 +52,14 @@ final class LeafEncodingTest {
   @MethodSource("io.cairn.conformancetests.Seeds#ofThisRun")
   void leavesOfDifferentStatesAndLaterChangesGiveTheSameIndex(long seed) throws IOException {
     Random random = new Random(seed);
-    // Revisions beyond 32 bits take the widest form of history records.
-    revision = random.nextBoolean() ? 1 : (1L << 32) - 2000;
-    write(random, 2000);
+    // Codes beyond 32 bits take the widest form of history records.
+    while (seed % 2 == 0 && revision < (1L << 32) - 2000) {
+      revision = Math.min(revision + RevisionCoder.SKIPPED_MIN - 1, (1L << 32) - 2000);
+      var _ = original.writer().publish(revision);
+    }
+    write(random, 1000);
+    revision += random.nextBoolean() ? 0 : RAISE;
+    write(random, 1600);
     IndexCompaction compaction = original.writer().compaction(revision - 1500);
     assertThat(compaction.step(1_000_000, (_, _, _) -> {})).isFalse();
     write(random, 1);
@@ -86,7 +95,7 @@ final class LeafEncodingTest {
   }
 
   private void checkCopy(Queue<ByteBuffer> pieces) throws IOException {
-    LeafDecoder.decode(copy, pieces::poll);
+    LeafDecoder.decode(copy, encodedRevision, pieces::poll);
     for (Change change : changes) {
       if (!copy.writer().hasReached(change.key(), change.main(), change.sub())) {
         change.applyTo(copy.writer());
@@ -103,7 +112,7 @@ final class LeafEncodingTest {
     Queue<ByteBuffer> pieces = encode(() -> {});
 
     assertThat(pieces).isEmpty();
-    LeafDecoder.decode(copy, pieces::poll);
+    LeafDecoder.decode(copy, encodedRevision, pieces::poll);
     assertThat(copy.writer().publish(1).alive()).isZero();
     IndexAudit.check(copy);
   }
@@ -119,7 +128,14 @@ final class LeafEncodingTest {
 
     encode(() -> {}).forEach(crc::update);
 
-    assertThat(Map.of(LeafEncoder.VERSION, crc.getValue())).isEqualTo(Map.of(3, 452662842L));
+    assertThat(Map.of(encodedVersion, crc.getValue())).isEqualTo(Map.of(3, 452662842L));
+
+    revision += RAISE;
+    write(new Random(2), 500);
+    crc.reset();
+    encode(() -> {}).forEach(crc::update);
+
+    assertThat(Map.of(encodedVersion, crc.getValue())).isEqualTo(Map.of(4, 1363388652L));
   }
 
   private Queue<ByteBuffer> encode(Runnable betweenPieces) {
@@ -129,6 +145,8 @@ final class LeafEncodingTest {
       ByteBuffer piece = ByteBuffer.allocate(LeafEncoder.ITEM_BYTES_MAX + 200);
       try (IndexView view = original.view()) {
         more = encoder.encode(view, piece);
+        encodedRevision = view.root().revision();
+        encodedVersion = encoder.version();
       }
       if (piece.flip().hasRemaining()) {
         pieces.add(piece);

@@ -21,7 +21,7 @@ final class LoadRunTest {
     Arrays.fill(longest, (byte) 'a');
     LoadRun run = new LoadRun();
     for (int i = keys; i > 0; i--) {
-      run.add(new KeyValue(Bytes.of(longest, 0, 9 * i), 1, 1, 1, Bytes.EMPTY, 0), 1, keys - i);
+      run.add(new KeyValue(Bytes.of(longest, 0, 9 * i), 1, 1, 1, Bytes.EMPTY, 0), 1, 1, keys - i);
     }
 
     FutureTask<Void> sorting = new FutureTask<>(run::sort, null);
