@@ -10,6 +10,7 @@ import io.cairn.consensuspostgres.journal.Request;
 import io.cairn.consensuspostgres.journal.Response;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.Configuration;
+import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.consensus.ConsensusException.Kind;
 import io.cairn.spi.consensus.ConsensusOptions;
@@ -62,6 +63,7 @@ final class ExchangeLoop {
   private final Reads reads = new Reads();
   private final Delivery delivery;
   private final Lineage lineage;
+  private final RestoreCheck restoreCheck;
   private final Election election;
   private final Snapshots snapshots;
   private final WriteThrottle throttle;
@@ -94,7 +96,8 @@ final class ExchangeLoop {
       Lane lane,
       Inbox inbox,
       JournalMetrics metrics,
-      StateMachine machine)
+      StateMachine machine,
+      List<ConfigurationChange> restoreMark)
       throws IOException {
     this.options = options;
     this.journal = journal;
@@ -117,6 +120,7 @@ final class ExchangeLoop {
     lineage =
         new Lineage(
             environment, journal.location(), Math.max(recovered.index(), seen.index()), mustSeed);
+    restoreCheck = new RestoreCheck(environment, journal.location(), restoreMark, electionNanos);
     proposals = new Proposals(inbox);
     delivery = new Delivery(proposals, applier);
     attendance = new Attendance(electionNanos);
@@ -251,6 +255,9 @@ final class ExchangeLoop {
     if (proposals.isInDoubt() || !known.isComplete()) {
       return null;
     }
+    if (restoreCheck.isWaiting()) {
+      return restoreCheck.findMark();
+    }
     if (known.index() == 0 && !options.bootstrap().isEmpty()) {
       List<Entry> founders = options.bootstrap().stream().map(Entry::of).toList();
       return new Request.Append(founders.size(), BatchFormat.encode(founders), true, 0, 0);
@@ -273,7 +280,14 @@ final class ExchangeLoop {
     long begun = environment.time().nanos();
     Request request =
         new Request(
-            sender, ++sequence, lineage.epoch(), lineage.seen(), delivery.held(), bytesMax, append);
+            sender,
+            ++sequence,
+            lineage.epoch(),
+            lineage.seen(),
+            delivery.held(),
+            bytesMax,
+            append,
+            restoreCheck.isWaiting());
     await(
         journal.exchange(request),
         response -> {
@@ -337,6 +351,7 @@ final class ExchangeLoop {
   private void accept(Response response, boolean hadAppend) {
     Head confirmed = response.head();
     lineage.follow(confirmed);
+    restoreCheck.observe(confirmed);
     head = confirmed;
     isSaved = false;
     confirmedNanos = environment.time().nanos();

@@ -11,7 +11,7 @@ import io.cairn.spi.consensus.ConsensusStatus;
 import io.cairn.spi.consensus.DropReason;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.consensus.Proposal;
-import io.cairn.spi.consensus.SharedLogConsensus;
+import io.cairn.spi.consensus.RestorableLog;
 import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.EventLog;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * A consensus engine whose log is a journal that all members share. It implements rules C1 to C16.
  */
 @ThreadSafe
-public final class JournalConsensus implements SharedLogConsensus, MetricSource, HealthCheck {
+public final class JournalConsensus implements RestorableLog, MetricSource, HealthCheck {
   /** The minimum size that a log segment must reach before the server stores a snapshot. */
   public static final long SEGMENT_BYTES_MIN = 16 << 20;
 
@@ -69,6 +69,9 @@ public final class JournalConsensus implements SharedLogConsensus, MetricSource,
   // The highest log index that peers have announced. A task on the journal lane picks up the value.
   // The value is 0 while no such task is queued.
   private final AtomicLong hint = new AtomicLong();
+
+  // Set before the start, perhaps by another thread.
+  private volatile List<ConfigurationChange> restoreMark = List.of();
 
   // The start method sets this field once. Any thread may read it.
   private volatile @Nullable ExchangeLoop loop;
@@ -110,9 +113,16 @@ public final class JournalConsensus implements SharedLogConsensus, MetricSource,
   }
 
   @Override
+  public void markRestoreWith(List<ConfigurationChange> changes) {
+    restoreMark = List.copyOf(changes);
+  }
+
+  @Override
   public void start(StateMachine machine) {
     try {
-      loop = new ExchangeLoop(options, policy, journal, environment, lane, inbox, metrics, machine);
+      loop =
+          new ExchangeLoop(
+              options, policy, journal, environment, lane, inbox, metrics, machine, restoreMark);
     } catch (IOException e) {
       throw new ConsensusException(
           ConsensusException.Kind.LOG,

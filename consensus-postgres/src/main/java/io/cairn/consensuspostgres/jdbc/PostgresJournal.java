@@ -37,7 +37,6 @@ public final class PostgresJournal implements Journal {
   private static final long HOUSEKEEPING_NANOS = TimeUnit.SECONDS.toNanos(30);
   private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long CHECK_NANOS = TimeUnit.MINUTES.toNanos(1);
-  private static final int HEAD_NUMBERS = 18;
   private static final Request.Append NO_APPEND = new Request.Append(0, Bytes.EMPTY, false, 0, 0);
 
   /** The verdicts, indexed by the numeric codes that {@code functions.sql} returns. */
@@ -86,7 +85,7 @@ public final class PostgresJournal implements Journal {
     housekeeping =
         new Session(
             database, check, host, scheduler.lane("postgres-snapshots"), time, HOUSEKEEPING_NANOS);
-    exchangeQuery = call("exchange", 14);
+    exchangeQuery = call("exchange", 15);
     watchdog = scheduler.lane("postgres-timeouts");
     watchdog.execute(this::watch);
   }
@@ -143,7 +142,8 @@ public final class PostgresJournal implements Journal {
             append.ifEmpty(),
             append.ifTerm(),
             append.leader(),
-            append.data()));
+            append.data(),
+            request.isWaiting()));
   }
 
   private <T> CompletionStage<T> onPrimary(Session.Work<T> work) {
@@ -164,10 +164,6 @@ public final class PostgresJournal implements Journal {
   private static Response response(ResultSet rows) throws SQLException {
     rows.next();
     long[] n = numbers(rows);
-    if (n.length < HEAD_NUMBERS) {
-      // The next connection migrates the schema.
-      throw new JournalException("the schema has been replaced by that of an older release");
-    }
     List<Response.Presence> members = new ArrayList<>();
     List<Response.Batch> batches = new ArrayList<>();
     while (rows.next()) {
@@ -181,7 +177,19 @@ public final class PostgresJournal implements Journal {
     StoredSnapshot snapshot = new StoredSnapshot(n[9], n[10], (int) n[11], n[12]);
     return new Response(
         VERDICTS.get((int) n[0]),
-        new Head(n[1], n[2], n[3], n[4], n[5], n[6], n[7], n[8], snapshot, n[17] != 0, n[16]),
+        new Head(
+            n[1],
+            n[2],
+            n[3],
+            n[4],
+            n[5],
+            n[6],
+            n[7],
+            n[8],
+            snapshot,
+            n[17] != 0,
+            n[16],
+            n[18] != 0),
         new Response.Receipt(n[13], n[14], n[15]),
         members,
         batches);

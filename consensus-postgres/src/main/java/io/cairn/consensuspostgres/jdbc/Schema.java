@@ -27,7 +27,7 @@ final class Schema {
   private static final int VERSION = 1;
 
   /** The number of the last script {@code revision-N.sql}. */
-  private static final int REVISION = 2;
+  private static final int REVISION = 3;
 
   private static final List<String> TABLES =
       List.of(

@@ -12,6 +12,7 @@ package io.cairn.consensuspostgres.journal;
  * @param isSnapshotDistrusted whether the snapshot {@linkplain Journal#distrustSnapshot must be
  *     replaced}
  * @param branch 0 at first, and a random positive number in a copy of the journal (J7)
+ * @param isInDoubt whether the journal may have been restored (J8)
  */
 public record Head(
     long cluster,
@@ -24,7 +25,8 @@ public record Head(
     long segmentBytes,
     StoredSnapshot snapshot,
     boolean isSnapshotDistrusted,
-    long branch) {
+    long branch,
+    boolean isInDoubt) {
   /**
    * Whether this journal holds everything needed to rebuild a member from scratch. This is false
    * only while the journal is being initialized from an existing member's state.

@@ -7,7 +7,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One member's access to the shared log (J1-J7).
+ * One member's access to the shared log (J1-J8).
  *
  * <p><b>Threads.</b> Any. Stages complete on any thread. <b>Blocking.</b> Never. <b>Failure.</b>
  * Every stage completes in bounded time, or fails with {@link JournalException}.

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param held the index after which the returned batches should start
  * @param bytesMax a soft limit on the response size. The batch that reaches the limit is the last
  *     one returned; 0 requests no batches
+ * @param isWaiting whether the process has not yet seen the journal free of doubt. Its batch is
+ *     then appended only if the journal is in doubt (J8)
  */
 public record Request(
     Sender sender,
@@ -21,7 +23,8 @@ public record Request(
     long seen,
     long held,
     int bytesMax,
-    @Nullable Append append) {
+    @Nullable Append append,
+    boolean isWaiting) {
   /**
    * Identifies the member process that sends a request.
    *

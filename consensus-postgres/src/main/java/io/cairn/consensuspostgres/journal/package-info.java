@@ -23,6 +23,10 @@
  *       <em>branch</em>, unless its first exchange comes from a process of the former epoch that
  *       has lost nothing. A copy therefore has its own branch, and a fail-over under running
  *       members keeps the branch.
+ *   <li>J8 The journal is <em>in doubt</em> after it has moved other than by a restart, and after a
+ *       member has shown that it lacks entries. An accepted exchange ends the doubt if its process
+ *       is not waiting, or if it appends. After a move, so does one from a member that was among
+ *       the last to use the journal, and has kept its directory.
  * </ul>
  *
  * <p>Start reading at {@link io.cairn.consensuspostgres.journal.Journal}.

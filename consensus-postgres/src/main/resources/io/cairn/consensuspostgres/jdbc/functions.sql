@@ -1,6 +1,6 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- The functions of a journal. Each new revision replaces all of them, and they must accept the calls of older releases.
--- The rules J1 to J7 are those of the package io.cairn.consensuspostgres.journal.
+-- The rules J1 to J8 are those of the package io.cairn.consensuspostgres.journal.
 --
 -- Locks are taken in this order: a member's row, the snapshot tables, the head, the log.
 --
@@ -36,7 +36,8 @@ END $$;
 CREATE FUNCTION exchange(
     p_cluster bigint, p_member bigint, p_boot bigint, p_run bigint, p_sequence bigint,
     p_epoch bigint, p_seen bigint, p_held bigint, p_bytes_max bigint,
-    p_count bigint, p_if_empty boolean, p_if_term bigint, p_leader bigint, p_data bytea, own regclass DEFAULT 'head')
+    p_count bigint, p_if_empty boolean, p_if_term bigint, p_leader bigint, p_data bytea,
+    p_waiting boolean DEFAULT false, own regclass DEFAULT 'head')
 RETURNS TABLE (kind integer, numbers bigint[], batch bytea)
 LANGUAGE plpgsql SET search_path = pg_catalog SET lock_timeout = '2s' SET enable_sort = off SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
@@ -90,6 +91,10 @@ BEGIN
         END IF;
         IF p_seen > epoch_end THEN
             verdict := 2;
+            -- The loss is proven, unless the member comes from a copy, whose epochs are unknown here (J8).
+            IF p_epoch <> 0 AND epoch_end >= 0 THEN
+                UPDATE head SET witnesses = '{}' WHERE id = 1;
+            END IF;
         ELSIF NOT is_known_process THEN
             UPDATE members
                 SET boot = p_boot, run = p_run, sequence = p_sequence, held = p_held, seen_at = now(),
@@ -97,6 +102,13 @@ BEGIN
                 WHERE id = p_member
                 RETURNING * INTO m;
         END IF;
+    END IF;
+
+    IF p_waiting AND h.witnesses IS NULL THEN
+        p_count := 0; -- Another member has ended the doubt.
+    END IF;
+    IF verdict = 0 AND h.witnesses IS NOT NULL AND (NOT p_waiting OR p_count > 0 OR (p_epoch <> 0 AND p_member = ANY (h.witnesses))) THEN
+        UPDATE head SET witnesses = NULL WHERE id = 1 RETURNING * INTO h;
     END IF;
 
     read_through := h.last_index;
@@ -117,7 +129,7 @@ BEGIN
     numbers := ARRAY[verdict, h.cluster, h.epoch, h.last_index, h.term, h.leader, h.start_index, h.boundary_index,
         h.segment_bytes, h.snapshot, h.snapshot_index, h.snapshot_chunks, h.snapshot_bytes,
         coalesce(m.receipt_sequence, 0), coalesce(m.receipt_index, 0), coalesce(m.receipt_term, 0),
-        h.branch, (h.snapshot IS NOT DISTINCT FROM h.distrusted_snapshot)::integer];
+        h.branch, (h.snapshot IS NOT DISTINCT FROM h.distrusted_snapshot)::integer, (h.witnesses IS NOT NULL)::integer];
     RETURN NEXT;
     IF verdict <> 0 THEN
         RETURN;
@@ -174,6 +186,9 @@ END $$;
 CREATE FUNCTION begin_epoch(p_followed boolean) RETURNS head LANGUAGE plpgsql AS $$
 DECLARE
     h head;
+    -- The part of a site that identifies the data: the database, the table, the system and its timeline.
+    data_part CONSTANT text := '(?:[^ ]+ ){3}[^ ]+$';
+    is_restarted boolean;
 BEGIN
     SELECT * INTO STRICT h FROM head WHERE id = 1 FOR UPDATE;
     IF (h.server_start, h.file_path) IS DISTINCT FROM (pg_postmaster_start_time(), pg_relation_filepath('head')) THEN
@@ -184,9 +199,18 @@ BEGIN
         IF NOT p_followed AND h.site IS DISTINCT FROM current_site() THEN
             h.branch := 1 + (random() * 2 ^ 62)::bigint;
         END IF;
+        -- A container often has another address after a restart. So has a restored volume, but that needs crash recovery.
+        is_restarted := h.site = current_site()
+            OR (substring(h.site FROM data_part) = substring(current_site() FROM data_part) AND EXISTS (SELECT FROM uninterrupted));
+        IF is_restarted IS NOT TRUE AND h.witnesses IS NULL AND h.last_index > 0 THEN
+            -- A member that had stopped earlier would not have seen the commits that a restore has discarded.
+            h.witnesses := ARRAY(SELECT id FROM members
+                WHERE boot >= 0 AND seen_at >= (SELECT max(seen_at) FROM members WHERE boot >= 0) - interval '1 second');
+        END IF;
+        INSERT INTO uninterrupted VALUES (1) ON CONFLICT DO NOTHING;
         INSERT INTO former_epochs VALUES (h.epoch, h.last_index);
         UPDATE head
-            SET epoch = 1 + (random() * 2 ^ 62)::bigint, upload = 0, start_index = h.start_index, branch = h.branch,
+            SET epoch = 1 + (random() * 2 ^ 62)::bigint, upload = 0, start_index = h.start_index, branch = h.branch, witnesses = h.witnesses,
                 site = current_site(), server_start = pg_postmaster_start_time(), file_path = pg_relation_filepath('head')
             WHERE id = 1
             RETURNING * INTO h;

@@ -34,7 +34,7 @@ final class UploadPacerTest {
   @Test
   void uploadIsOverdueOnlyBeyondTheSlack() {
     long segmentBytes = UploadPacer.SLACK_BYTES + 1000;
-    pacer.observe(new Head(1, 1, 9, 1, 1, LOG_START, 8, segmentBytes, PREVIOUS, false, 0));
+    pacer.observe(new Head(1, 1, 9, 1, 1, LOG_START, 8, segmentBytes, PREVIOUS, false, 0, false));
 
     assertThat(pacer.isOverdue(5999)).isTrue();
     assertThat(pacer.isOverdue(6000)).isFalse();
@@ -70,7 +70,8 @@ final class UploadPacerTest {
     for (int chunk = 1; chunk <= CHUNKS; chunk++) {
       millis++;
       pacer.observe(
-          new Head(1, 1, 9, 1, 1, LOG_START, 8, millis * logBytesPerMilli, previous, false, 0));
+          new Head(
+              1, 1, 9, 1, 1, LOG_START, 8, millis * logBytesPerMilli, previous, false, 0, false));
       millis += pacer.pauseNanos(chunk * CHUNK_BYTES, MILLISECOND) / MILLISECOND;
     }
     return millis;

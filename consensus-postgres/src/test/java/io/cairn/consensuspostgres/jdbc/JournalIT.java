@@ -139,9 +139,37 @@ final class JournalIT extends JournalContract {
     server.crash();
     server.restart();
 
-    Head after = client(2).read().head();
+    Head after = client(2).start(null, null).head();
     assertThat(after.epoch()).isNotEqualTo(before.epoch());
     assertThat(after.branch()).isEqualTo(before.branch());
+    assertThat(after.isInDoubt()).isFalse();
+  }
+
+  @Test
+  void otherAddressIsInDoubtOnlyAfterCrashRecovery() throws Exception {
+    String move =
+        "UPDATE %s.head SET server_start = '2020-01-01', site = '1' || site"
+            .formatted(journals.schema);
+    var _ = client(1).write("old");
+
+    server.execute(move);
+    assertThat(client(2).findsDoubt()).isFalse();
+
+    server.execute(move);
+    server.crash();
+    server.restart();
+    assertThat(client(3).findsDoubt()).isTrue();
+  }
+
+  @Test
+  void memberThatHadStoppedBeforeTheDumpCannotVouch() throws Exception {
+    Head seen = client(1).write("shared");
+    var _ = client(2).read();
+    server.execute(
+        "UPDATE %s.members SET seen_at = seen_at - interval '1 minute' WHERE id = 1"
+            .formatted(journals.schema));
+
+    assertThat(new Client(connectToCopy(), 1, 2).start(seen, null).head().isInDoubt()).isTrue();
   }
 
   @Test
@@ -245,11 +273,11 @@ final class JournalIT extends JournalContract {
       Response ahead =
           get(
               second.journal.exchange(
-                  new Request(first.sender, 10, lost.epoch(), 2, 2, 1, append("x"))));
+                  new Request(first.sender, 10, lost.epoch(), 2, 2, 1, append("x"), false)));
       Response behind =
           get(
               second.journal.exchange(
-                  new Request(first.sender, 11, lost.epoch(), 1, 1, 999, null)));
+                  new Request(first.sender, 11, lost.epoch(), 1, 1, 999, null, false)));
 
       assertThat(behind.head().branch()).as("the branch of a clone").isNotEqualTo(lost.branch());
       assertThat(ahead.verdict()).isEqualTo(Verdict.LOST);

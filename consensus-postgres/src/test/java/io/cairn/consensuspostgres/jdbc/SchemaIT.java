@@ -142,6 +142,19 @@ final class SchemaIT {
   }
 
   @Test
+  void runningMemberMigratesADumpOfAnOlderRelease() throws Exception {
+    Client client = journals.client(server, 1);
+    var _ = client.read();
+
+    server.load(
+        "DROP SCHEMA %s CASCADE; %s UPDATE %1$s.head SET cluster = %d;"
+            .formatted(schema, PostgresServer.firstRevision(schema), CLUSTER));
+
+    failure(client.send(null));
+    assertThat(client.read().verdict()).isEqualTo(Verdict.ACCEPTED);
+  }
+
+  @Test
   void membersWaitUntilADumpIsLoadedCompletely() throws Exception {
     Client client = journals.client(server, 1);
     Head before = client.write("kept");

@@ -34,13 +34,13 @@ public final class Client {
 
   /** The next request of a process that has seen nothing. */
   public Request request(Request.@Nullable Append append) {
-    return new Request(sender, ++sequence, 0, 0, 0, 1 << 20, append);
+    return new Request(sender, ++sequence, 0, 0, 0, 1 << 20, append, false);
   }
 
   /** The next request of a process that holds the log up to {@code seen}. */
   public Request request(Head seen, Request.@Nullable Append append) {
     return new Request(
-        sender, ++sequence, seen.epoch(), seen.index(), seen.index(), 1 << 20, append);
+        sender, ++sequence, seen.epoch(), seen.index(), seen.index(), 1 << 20, append, false);
   }
 
   public CompletionStage<Response> send(Request.@Nullable Append append) {
@@ -58,6 +58,20 @@ public final class Client {
 
   public Response readAfter(Head seen) {
     return get(journal.exchange(request(seen, null)));
+  }
+
+  /** An exchange of a starting process, whose directory holds the log up to {@code seen}. */
+  public Response start(@Nullable Head seen, Request.@Nullable Append mark) {
+    long epoch = seen == null ? 0 : seen.epoch();
+    long index = seen == null ? 0 : seen.index();
+    return get(
+        journal.exchange(
+            new Request(sender, ++sequence, epoch, index, index, 1 << 20, mark, true)));
+  }
+
+  /** Whether a starting process without a directory finds the journal in doubt. */
+  public boolean findsDoubt() {
+    return start(null, null).head().isInDoubt();
   }
 
   /** Stores a snapshot of one chunk that covers the log up to {@code head}. */

@@ -106,7 +106,7 @@ public abstract class JournalContract {
     assertThat(get(client.journal.create(CLUSTER + 1, 0, 1, 1))).isEqualTo(CLUSTER);
     Request.Sender stranger = new Request.Sender(CLUSTER + 1, 2, 1, 1);
     assertThat(
-            get(client.journal.exchange(new Request(stranger, 1, 0, 0, 0, 1, append("x"))))
+            get(client.journal.exchange(new Request(stranger, 1, 0, 0, 0, 1, append("x"), false)))
                 .verdict())
         .isEqualTo(Verdict.OTHER_CLUSTER);
     assertThat(client.read().head().index()).isZero();
@@ -142,7 +142,7 @@ public abstract class JournalContract {
     List.of("a", "b", "c").forEach(text -> client.write(text.repeat(1000)));
 
     Response response =
-        get(client.journal.exchange(new Request(client.sender, 9, 0, 0, 0, 1500, null)));
+        get(client.journal.exchange(new Request(client.sender, 9, 0, 0, 0, 1500, null, false)));
 
     assertThat(response.batches()).extracting(Response.Batch::first).containsExactly(1L, 2L);
   }
@@ -232,6 +232,48 @@ public abstract class JournalContract {
   }
 
   @Test
+  void restoreIsMarkedOnce() throws Exception {
+    var _ = client(1).write("shared");
+    Journal restored = connectToCopy();
+    Client first = new Client(restored, 2);
+    Client second = new Client(restored, 3);
+    assertThat(first.findsDoubt()).isTrue();
+    assertThat(second.findsDoubt()).isTrue();
+
+    assertThat(first.start(null, append("first")).head().isInDoubt()).isFalse();
+    var _ = second.start(null, append("second"));
+
+    assertThat(texts(second.read())).containsExactly("shared", "first");
+    assertThat(client(4).findsDoubt()).as("the original").isFalse();
+  }
+
+  @Test
+  void runningMemberEndsTheDoubtEvenIfANewOneComesFirst() throws Exception {
+    Client running = client(1);
+    Head before = running.write("shared");
+    Journal moved = connectToCopy();
+    Client starting = new Client(moved, 2);
+    assertThat(starting.findsDoubt()).isTrue();
+
+    get(moved.exchange(running.request(before, null)));
+
+    assertThat(starting.findsDoubt()).isFalse();
+  }
+
+  @Test
+  void restartedMemberVouchesUnlessAnotherHasProvenALoss() throws Exception {
+    var _ = client(2).read();
+    Head shared = client(1).write("shared");
+    Journal moved = connectToCopy();
+    Head lost = client(3).write("lost");
+
+    assertThat(new Client(moved, 1, 2).start(shared, null).head().isInDoubt()).isFalse();
+    assertThat(new Client(moved, 3, 2).start(lost, null).verdict()).isEqualTo(Verdict.LOST);
+
+    assertThat(new Client(moved, 2, 2).start(shared, null).head().isInDoubt()).isTrue();
+  }
+
+  @Test
   void directoryThatHasRunOnACopyCannotFenceTheOriginal() throws Exception {
     Client original = client(1);
     Head shared = original.write("shared");
@@ -241,6 +283,7 @@ public abstract class JournalContract {
 
     assertThat(copied.branch()).isNotEqualTo(shared.branch());
     assertThat(stray.verdict()).isEqualTo(Verdict.LOST);
+    assertThat(client(2).findsDoubt()).isFalse();
     assertThat(original.read().verdict()).isEqualTo(Verdict.ACCEPTED);
   }
 }

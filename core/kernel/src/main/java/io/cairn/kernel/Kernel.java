@@ -347,6 +347,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
     parts.onStop(lease::close);
     parts.onStop(watch::close);
     parts.onStart(memberLifecycle::prepare);
+    parts.onStart(raise::prepare);
     parts.add(() -> consensus.start(replica.machine), consensus::stop);
     parts.onStart(replica.transfers::start);
     parts.onStart(lease::start);

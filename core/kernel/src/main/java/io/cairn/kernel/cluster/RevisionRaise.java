@@ -5,9 +5,12 @@ import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.request.ServiceContext;
+import io.cairn.spi.consensus.ForcibleConsensus.Position;
+import io.cairn.spi.consensus.RestorableLog;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.ThreadSafe;
 import java.time.Instant;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -15,9 +18,10 @@ import java.util.concurrent.TimeUnit;
 /**
  * Moves a store whose history was replaced to revisions that no client has seen (decision 074).
  *
- * <p>A restore or a forced start only {@linkplain MemberRegistry#demandRaise demands} the raise.
- * Each member proposes a target before it serves, and the first in the log takes effect. So members
- * that were restored separately agree, and two restores of one file differ.
+ * <p>A restore or a forced start only {@linkplain MemberRegistry#demandRaise demands} the raise,
+ * and so does the mark of a restored {@link RestorableLog}. Each member proposes a target before it
+ * serves, and the first in the log takes effect. So members that were restored separately agree,
+ * and two restores of one file differ.
  *
  * @param random a number that differs between any two starts
  */
@@ -66,6 +70,20 @@ public record RevisionRaise(ServiceContext context, MemberRegistry members, long
             ? (wallMillis - ORIGIN_MILLIS) * STEPS_PER_MILLI
             : TimeUnit.MILLISECONDS.toMicros(wallMillis);
     return clock > revision ? OptionalLong.of(clock) : OptionalLong.empty();
+  }
+
+  /** Lets a shared log demand a raise if it has been restored. Call it before consensus starts. */
+  public void prepare() {
+    if (context.consensus() instanceof RestorableLog log) {
+      // Among the entries that the release R9 knows, only a forced change demands a raise. These
+      // two are valid in any membership, and leave it as it was.
+      long id = random >>> 1 | 1;
+      var forced = new ForcedRemoval(0, new Position(0, 0), id, "");
+      log.markRestoreWith(
+          List.of(
+              MemberChange.add(id, List.of(), true, Integer.MAX_VALUE).encode(),
+              MemberChange.force(id, forced).encode()));
+    }
   }
 
   /** Raises the revision if the applied entries demand that. The caller repeats a failed call. */

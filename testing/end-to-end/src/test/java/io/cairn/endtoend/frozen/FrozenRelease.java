@@ -65,7 +65,9 @@ record FrozenRelease(String name) {
   List<String> openSchema(Site site, PostgresServer database) throws Exception {
     unpack("postgres", site);
     database.load(Files.readString(site.directory().resolve(DUMP)));
-    site.start(Site.postgresFlags(database), 1, 2);
+    // The first member vouches for the dump. Otherwise the second would raise the revision.
+    site.start(Site.postgresFlags(database), 1);
+    site.start(Site.postgresFlags(database), 2);
     // A member without a directory draws a new id at each run.
     return commonReport(site, 2).stream().filter(line -> !line.contains("name: \"m2\"")).toList();
   }

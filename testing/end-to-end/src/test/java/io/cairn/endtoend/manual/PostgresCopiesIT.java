@@ -60,7 +60,7 @@ final class PostgresCopiesIT {
       run(drill.get(0));
 
       try (ServerProcess copy = start(drill.get(1), "ETCD_ARCHIVE_URL=" + archive)) {
-        assertSameStore(read(copy, ALL), dumped);
+        assertThat(read(copy, ALL).getKvsList()).isEqualTo(dumped.getKvsList());
         assertThat(awaitTimeline(copy)).isNotEqualTo(timeline);
         Eventually.holds(
             "a refusal of the copy",
@@ -92,6 +92,9 @@ final class PostgresCopiesIT {
 
     run(page.under("Run a drill").get(0));
     try (ServerProcess copy = start(page.under("Run a drill").get(1))) {
+      assertThatThrownBy(() -> read(copy, ALL.toBuilder().setRevision(lost).build()))
+          .as("a member that serves the dump itself")
+          .hasMessageContaining("compacted");
       assertThat(copy.stop()).as("the status after SIGTERM").isEqualTo(143);
     }
     try (ServerProcess first = start(page.under("Restore a dump").getFirst());

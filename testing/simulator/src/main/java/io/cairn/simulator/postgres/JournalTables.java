@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The tables of one database server, and the functions of {@code functions.sql} that operate on
@@ -45,6 +46,9 @@ final class JournalTables {
   private boolean isSnapshotDistrusted;
   private long branch;
 
+  /** Null unless the journal is in doubt. The model has no clock, so all rows count as recent. */
+  private @Nullable List<Long> witnesses;
+
   /** Whether the tables are on another server than the one on which the epoch began. */
   private boolean hasMoved;
 
@@ -73,6 +77,7 @@ final class JournalTables {
     copy.snapshot = snapshot;
     copy.isSnapshotDistrusted = isSnapshotDistrusted;
     copy.branch = branch;
+    copy.witnesses = witnesses;
     copy.hasMoved = true;
     return copy;
   }
@@ -84,6 +89,9 @@ final class JournalTables {
   private void beginEpoch(boolean isFollowed) {
     hasMoved = false;
     branch = isFollowed ? branch : drawId();
+    if (witnesses == null && index > 0) {
+      witnesses = List.copyOf(members.keySet());
+    }
     formerEpochs.put(epoch, index);
     epoch = drawId();
     upload = 0;
@@ -118,11 +126,20 @@ final class JournalTables {
             ? index
             : request.epoch() == 0 ? 0 : formerEpochs.getOrDefault(request.epoch(), -1L);
     if (request.seen() > end) {
+      if (request.epoch() != 0 && end >= 0) {
+        witnesses = List.of();
+      }
       return refusal(Verdict.LOST);
     }
     List<Response.Batch> batches = read(request);
     Response.Receipt receipt = was != null && continues ? was.receipt : Response.Receipt.NONE;
-    Request.Append append = request.append();
+    Request.Append append = request.isWaiting() && witnesses == null ? null : request.append();
+    if (witnesses != null
+        && (!request.isWaiting()
+            || append != null
+            || (request.epoch() != 0 && witnesses.contains(sender.member())))) {
+      witnesses = null;
+    }
     if (append != null
         && (index == 0 || !append.ifEmpty())
         && (append.ifTerm() == 0 || append.ifTerm() == term)) {
@@ -178,7 +195,8 @@ final class JournalTables {
         segmentBytes,
         snapshot,
         isSnapshotDistrusted,
-        branch);
+        branch,
+        witnesses != null);
   }
 
   void rotate() {
