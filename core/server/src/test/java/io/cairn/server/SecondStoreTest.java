@@ -110,6 +110,26 @@ final class SecondStoreTest {
   }
 
   @Test
+  void ignoredSettingStopsAnEmptyMemberOnlyIfItNamesAStore() throws Exception {
+    restore(0, cluster(0));
+    String text =
+        """
+        data-dir: '%s'
+        backend: lmdb
+        log-outputs: [/dev/null]
+        listen-client-urls: http://127.0.0.1:0
+        advertise-client-urls: http://127.0.0.1:0
+        listen-peer-urls: http://127.0.0.1:0
+        """
+            .formatted(data(2));
+    Path file = Files.writeString(directory.resolve("cairn.yaml"), text);
+
+    assertThatThrownBy(() -> start(0, cluster(0), "--config-file=" + file))
+        .hasMessageContainingAll(data(0).toString(), data(2).toString(), "holds a store");
+    put(start(1, cluster(1), "--config-file=" + file));
+  }
+
+  @Test
   void usedUpForceIsRefusedAtAnotherPlace() throws Exception {
     restore(0, cluster(0));
     stop(start(0, cluster(0), FORCE));
