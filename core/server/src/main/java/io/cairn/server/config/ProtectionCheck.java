@@ -25,6 +25,12 @@ record ProtectionCheck(OptionTable table, Map<String, String> given, ConfigError
     for (Entry entry : entries) {
       Option option = table.findMeant(entry.name()).orElse(null);
       Protection rules = option == null ? null : option.protection().orElse(null);
+      // Only the missing plugin could say whether its option protects.
+      if (option == null && entry.name().startsWith("plugin-") && !entry.value().isEmpty()) {
+        refuse(
+            "%s is meant for a plugin, but none has such an option; check that the plugin is in --plugins-dir, or correct or remove the setting"
+                .formatted(entry));
+      }
       if (option == null || rules == null) {
         continue;
       }

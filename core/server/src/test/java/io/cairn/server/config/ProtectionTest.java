@@ -37,6 +37,14 @@ final class ProtectionTest {
     assertThatThrownBy(() -> readFile(line, Map.of())).hasMessageContaining("'archive-key-file'");
   }
 
+  @Test
+  void settingOfAMissingPluginIsRefused() {
+    assertThatThrownBy(() -> readFile("plugin-policy-prefix: /f/", Map.of()))
+        .hasMessageContainingAll("plugin-policy-prefix", "--plugins-dir");
+    assertThatThrownBy(() -> readFile("name: m1", Map.of("ETCD_PLUGIN_POLICY_PREFIX", "/f/")))
+        .hasMessageContainingAll("ETCD_PLUGIN_POLICY_PREFIX", "--plugins-dir");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "ETCD_BACKUP_KEY_FILE, archive-key-file",
