@@ -7,7 +7,6 @@ import io.cairn.kernel.state.State;
 import io.cairn.spi.consensus.AbstainingConsensus;
 import io.cairn.spi.consensus.ForcibleConsensus.Position;
 import io.cairn.spi.consensus.SharedLogConsensus;
-import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.store.Member;
@@ -48,7 +47,6 @@ final class RemovalDetector implements MemberRegistry.Listener {
   private final PeerNetwork network;
   private final Optional<AbstainingConsensus> engine;
   private final RivalReport rivals;
-  private final Lane lane;
   private final boolean sharesLog;
   private final long soonNanos;
 
@@ -57,7 +55,7 @@ final class RemovalDetector implements MemberRegistry.Listener {
 
   private final CompletableFuture<Departure> departed = new CompletableFuture<>();
 
-  // The background lane writes these fields, and the network's lane reads them.
+  // The background lane and the network's lane share these fields. Each changes once.
   private volatile boolean stopped;
   private volatile boolean replays = true;
 
@@ -80,7 +78,6 @@ final class RemovalDetector implements MemberRegistry.Listener {
             ? Optional.of(able)
             : Optional.empty();
     this.rivals = new RivalReport(context.log());
-    this.lane = context.background();
     this.sharesLog = context.consensus() instanceof SharedLogConsensus;
     long electionNanos = context.options().electionMillis() * 1_000_000L;
     // The first election after a start takes at least twice as long, if a peer is not connected.
@@ -136,7 +133,7 @@ final class RemovalDetector implements MemberRegistry.Listener {
                   .filter(peer -> peer.clusterId() == context.options().clusterId())
                   .anyMatch(peer -> peer.attempt() != 0 || (isPatient && isUnaware(peer)))) {
                 later(soonNanos, () -> confirm(confirmed, untilNanos));
-              } else if (!departed.isDone()) {
+              } else if (!isOver()) {
                 confirmed.complete(null);
               }
             });
@@ -151,7 +148,11 @@ final class RemovalDetector implements MemberRegistry.Listener {
   }
 
   void stop() {
-    lane.execute(() -> stopped = true);
+    stopped = true;
+  }
+
+  private boolean isOver() {
+    return stopped || departed.isDone();
   }
 
   /** Completes, on a lane, when this member has been removed and must stop. */
@@ -195,11 +196,11 @@ final class RemovalDetector implements MemberRegistry.Listener {
   private void later(long nanos, Runnable task) {
     Runnable unlessOver =
         () -> {
-          if (!stopped && !departed.isDone()) {
+          if (!isOver()) {
             task.run();
           }
         };
-    var _ = context.scheduler().after(nanos, lane, unlessOver);
+    var _ = context.scheduler().after(nanos, context.background(), unlessOver);
   }
 
   /**
@@ -281,6 +282,7 @@ final class RemovalDetector implements MemberRegistry.Listener {
 
   /** The abstention comes first, because the process may end before it records the departure. */
   private void giveWay(ClusterDescription peer, Departure how) {
+    stopped = true;
     var _ =
         engine
             .map(able -> able.abstain(peer.memberId()))
@@ -289,6 +291,6 @@ final class RemovalDetector implements MemberRegistry.Listener {
   }
 
   private void resume(List<Long> peers) {
-    engine.filter(_ -> !departed.isDone()).ifPresent(able -> peers.forEach(able::resume));
+    engine.filter(_ -> !isOver()).ifPresent(able -> peers.forEach(able::resume));
   }
 }
