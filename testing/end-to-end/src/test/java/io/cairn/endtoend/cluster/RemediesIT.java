@@ -94,7 +94,7 @@ final class RemediesIT {
     try (Cluster cluster =
         Cluster.prepare(
             "remedies-rejoin", 3, folder, ROCKSDB, "--auto-rejoin", "--peer-client-cert-auth")) {
-      issueCertificates(cluster);
+      issueCertificates(cluster, folder);
       cluster.members().forEach(member -> member.flags("--wal-dir=" + logOf(member)));
       cluster.start();
       fill(cluster.leader());
@@ -262,7 +262,7 @@ final class RemediesIT {
     var _ = RestoreIT.tool(Stream.concat(command, Stream.of(more)).toArray(String[]::new));
   }
 
-  private void issueCertificates(Cluster cluster) throws Exception {
+  static void issueCertificates(Cluster cluster, Path folder) throws Exception {
     Path directory = folder.resolve("certs");
     List<String> command = new ArrayList<>(List.of("cert", "--dir=" + directory));
     for (ClusterMember member : cluster.members()) {
