@@ -2,18 +2,16 @@
 package io.cairn.kernel.admission;
 
 import io.cairn.kernel.peer.PeerCalls;
+import io.cairn.kernel.peer.PeerPoll;
 import io.cairn.kernel.peer.PeerRequest;
-import io.cairn.kernel.peer.PeerResponse;
 import io.cairn.kernel.peer.PeerResponse.MemoryLimits;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.spi.consensus.Configuration;
 import io.cairn.spi.environment.ThreadSafe;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * The smallest memory limits among the members. Every member must apply every admitted write, so
@@ -31,11 +29,8 @@ final class ClusterLimits {
   record Limit(long value, long member) {}
 
   private final ServiceContext context;
-  private final PeerCalls calls;
-
-  // Maps each member ID, including this member's, to the member's limits. Only the background lane
-  // accesses the map.
-  private final Map<Long, MemoryLimits> known = new TreeMap<>();
+  private final MemoryLimits own;
+  private final PeerPoll poll;
 
   // Whether the other members were recently asked for their limits. A request thread sets the flag
   // when it starts a refresh. The background lane clears the flag when the next refresh is due.
@@ -47,10 +42,10 @@ final class ClusterLimits {
 
   ClusterLimits(ServiceContext context, PeerCalls calls, MemoryLimits own) {
     this.context = context;
-    this.calls = calls;
-    known.put(context.options().memberId(), own);
-    this.indexBytes = smallest(MemoryLimits::indexBytes);
-    this.leases = smallest(MemoryLimits::leases);
+    this.own = own;
+    this.poll = new PeerPoll(calls, new PeerRequest.MemoryLimits(), INTERVAL_NANOS);
+    this.indexBytes = new Limit(own.indexBytes(), context.options().memberId());
+    this.leases = new Limit(own.leases(), context.options().memberId());
     // The index size is unlimited only in tests, where all members have the same configuration. In
     // that case, mark the limits as fresh, so that the other members are never asked for theirs.
     isFresh.set(own.indexBytes() == Long.MAX_VALUE);
@@ -77,26 +72,19 @@ final class ClusterLimits {
   private void ask() {
     var _ =
         context.scheduler().after(INTERVAL_NANOS, context.background(), () -> isFresh.set(false));
-    long self = context.options().memberId();
-    Configuration configuration = context.consensus().status().configuration();
-    List<Long> others = new ArrayList<>(configuration.voters());
-    others.addAll(configuration.learners());
-    others.removeIf(member -> member == self);
-    known.keySet().removeIf(member -> member != self && !others.contains(member));
+    List<Long> others = listOthers();
+    poll.retain(others);
     publish();
     for (long member : others) {
-      var _ =
-          calls
-              .ask(member, new PeerRequest.MemoryLimits(), INTERVAL_NANOS)
-              .thenAcceptAsync(response -> record(member, response), context.background()::execute);
+      var _ = poll.ask(member).thenRunAsync(this::publish, context.background()::execute);
     }
   }
 
-  private void record(long member, PeerResponse response) {
-    if (response instanceof MemoryLimits limits) {
-      known.put(member, limits);
-      publish();
-    }
+  private List<Long> listOthers() {
+    Configuration configuration = context.consensus().status().configuration();
+    return Stream.concat(configuration.voters().stream(), configuration.learners().stream())
+        .filter(member -> member != context.options().memberId())
+        .toList();
   }
 
   private void publish() {
@@ -105,11 +93,11 @@ final class ClusterLimits {
   }
 
   private Limit smallest(ToLongFunction<MemoryLimits> kind) {
-    Limit smallest = new Limit(Long.MAX_VALUE, context.options().memberId());
-    for (Map.Entry<Long, MemoryLimits> member : known.entrySet()) {
-      long value = kind.applyAsLong(member.getValue());
+    Limit smallest = new Limit(kind.applyAsLong(own), context.options().memberId());
+    for (long member : listOthers()) {
+      long value = kind.applyAsLong(poll.find(member, MemoryLimits.class).orElse(own));
       if (value < smallest.value()) {
-        smallest = new Limit(value, member.getKey());
+        smallest = new Limit(value, member);
       }
     }
     return smallest;

@@ -4,6 +4,7 @@ package io.cairn.kernel.admission;
 import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.index.KeyIndex;
 import io.cairn.kernel.peer.PeerCalls;
+import io.cairn.kernel.peer.PeerPoll;
 import io.cairn.kernel.peer.PeerRequest;
 import io.cairn.kernel.peer.PeerResponse;
 import io.cairn.kernel.request.Permissions;
@@ -154,13 +155,17 @@ public final class WriteAdmission {
   public CompletableFuture<?> checkLearner(long learner) {
     long timeoutNanos = context.options().electionMillis() * 1_000_000L / 2;
     return StoreFutures.then(
-        calls.ask(learner, new PeerRequest.Fits(), timeoutNanos).handle((response, _) -> response),
-        response ->
-            response instanceof PeerResponse.Refused(Reason reason)
-                ? StoreFutures.then(
-                    isOverQuota(),
-                    isOver -> isOver ? CompletableFuture.allOf() : StoreFutures.refused(reason))
-                : CompletableFuture.allOf());
+        new PeerPoll(calls, new PeerRequest.Fits(), timeoutNanos).askAll(List.of(learner)),
+        poll ->
+            poll.find(learner, PeerResponse.Refused.class)
+                .map(this::refuseUnlessOverQuota)
+                .orElseGet(CompletableFuture::allOf));
+  }
+
+  private CompletableFuture<Void> refuseUnlessOverQuota(PeerResponse.Refused refusal) {
+    return StoreFutures.then(
+        isOverQuota(),
+        isOver -> isOver ? CompletableFuture.allOf() : StoreFutures.refused(refusal.reason()));
   }
 
   /** Responds to {@link #checkLearner}, once this member has the whole store. */

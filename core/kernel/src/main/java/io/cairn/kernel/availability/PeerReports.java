@@ -7,15 +7,14 @@ import static io.cairn.kernel.availability.Ticks.LASTING;
 import static io.cairn.kernel.availability.Ticks.PROMPT;
 
 import io.cairn.kernel.peer.PeerCalls;
+import io.cairn.kernel.peer.PeerPoll;
+import io.cairn.kernel.peer.PeerPoll.Status;
 import io.cairn.kernel.peer.PeerRequest;
 import io.cairn.kernel.peer.PeerResponse.Serving;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.environment.OnLane;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
@@ -25,13 +24,8 @@ final class PeerReports {
   /** Stands for any other response, which shows only that the voter can be reached. */
   private static final Serving UNKNOWN = new Serving(false, false, false, 0);
 
-  /** A voter's latest response, with the ticks of the request and of its arrival. */
-  private record Report(Serving content, long askedAt, long heardAt) {}
-
-  private final ServiceContext context;
-  private final PeerCalls calls;
-  private final Executor lane;
-  private final Map<Long, Report> reports = new TreeMap<>();
+  private final long self;
+  private final PeerPoll poll;
 
   private List<Long> voters = List.of();
   private long now;
@@ -41,25 +35,20 @@ final class PeerReports {
   private long serving;
 
   PeerReports(ServiceContext context, PeerCalls calls, Executor lane) {
-    this.calls = calls;
-    this.lane = lane;
-    this.context = context;
+    this.self = context.options().memberId();
+    long timeoutNanos = Ticks.toNanos(2 * LASTING, context);
+    this.poll = new PeerPoll(calls, new PeerRequest.Serving(), timeoutNanos, () -> now, lane);
   }
 
   /** Requests overlap, so reports keep arriving on a slow link, and cease on a broken one. */
   void tick(List<Long> currentVoters, boolean asks) {
-    long askedAt = ++now;
+    now++;
     voters = currentVoters;
-    reports.keySet().retainAll(voters);
-    serving = find(report -> isFresh(report) && report.content.isPrompt());
+    poll.retain(voters);
+    serving = find(report -> isFresh(report) && said(report).isPrompt());
     servingTicks = serving != 0 ? servingTicks + 1 : 0;
-    for (long voter : voters) {
-      if (asks && voter != context.options().memberId()) {
-        calls
-            .ask(voter, new PeerRequest.Serving(), Ticks.toNanos(2 * LASTING, context))
-            .thenApply(response -> response instanceof Serving content ? content : UNKNOWN)
-            .thenAcceptAsync(said -> reports.put(voter, new Report(said, askedAt, now)), lane);
-      }
+    if (asks) {
+      var _ = poll.askAll(voters.stream().filter(voter -> voter != self).toList());
     }
   }
 
@@ -84,40 +73,43 @@ final class PeerReports {
 
   /** Returns a voter that serves promptly, or else one that offers to lead, or 0. */
   long findSuccessor() {
-    return serving != 0 ? serving : find(report -> isNew(report) && report.content.offersToLead());
+    return serving != 0 ? serving : find(report -> isNew(report) && said(report).offersToLead());
   }
 
   /** Whether a renewal would succeed. It takes the same connections as these reports. */
   boolean showRenewals(Leadership leadership) {
     return leadership.self()
-        ? isMajority(report -> isNew(report) && report.content.vouchedTerm() == leadership.term())
-        : says(leadership.leader(), report -> isNew(report) && report.content.renews());
+        ? isMajority(report -> isNew(report) && said(report).vouchedTerm() == leadership.term())
+        : says(leadership.leader(), report -> isNew(report) && said(report).renews());
   }
 
   /** Whether the report has just arrived, however long it took. */
-  private boolean isNew(Report report) {
-    return now - report.heardAt <= DOUBT;
+  private boolean isNew(Status report) {
+    return now - report.heardAt() <= DOUBT;
   }
 
-  private boolean isQuick(Report report) {
-    return now - report.askedAt <= PROMPT;
+  private boolean isQuick(Status report) {
+    return now - report.askedAt() <= PROMPT;
   }
 
-  private boolean isFresh(Report report) {
-    return now - report.askedAt <= ELECTION;
+  private boolean isFresh(Status report) {
+    return now - report.askedAt() <= ELECTION;
   }
 
-  private long find(Predicate<Report> condition) {
+  private static Serving said(Status report) {
+    return report.response() instanceof Serving content ? content : UNKNOWN;
+  }
+
+  private long find(Predicate<Status> condition) {
     return voters.stream().filter(voter -> says(voter, condition)).findFirst().orElse(0L);
   }
 
-  private boolean isMajority(Predicate<Report> condition) {
-    long self = context.options().memberId();
+  private boolean isMajority(Predicate<Status> condition) {
     long agreeing = voters.stream().filter(id -> id == self || says(id, condition)).count();
     return agreeing > voters.size() / 2;
   }
 
-  private boolean says(long voter, Predicate<Report> condition) {
-    return Optional.ofNullable(reports.get(voter)).filter(condition).isPresent();
+  private boolean says(long voter, Predicate<Status> condition) {
+    return poll.find(voter).filter(condition).isPresent();
   }
 }

@@ -11,8 +11,7 @@ public record NetworkHealth(PeerNetwork network, Consensus consensus) implements
 
   @Override
   public long connectedNanos(long member) {
-    long nanos = network.connectedNanos(member);
-    return nanos == PeerNetwork.DISCONNECTED ? DISCONNECTED : nanos;
+    return network.connectedNanos(member);
   }
 
   /**

@@ -2,12 +2,13 @@
 package io.cairn.kernel.cluster;
 
 import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.network.PeerNetwork;
 
 /** The health of the other members, as this member sees it. The methods never block. */
 @ThreadSafe
 public interface PeerHealth {
   /** The result of {@link #connectedNanos} for a member without a connection. */
-  long DISCONNECTED = -1;
+  long DISCONNECTED = PeerNetwork.DISCONNECTED;
 
   /** How long the connection to another member has been up, or {@link #DISCONNECTED}. */
   long connectedNanos(long member);

@@ -2,45 +2,34 @@
 package io.cairn.kernel.cluster;
 
 import io.cairn.kernel.peer.PeerCalls;
-import io.cairn.kernel.peer.PeerRequest;
-import io.cairn.kernel.peer.PeerResponse;
+import io.cairn.kernel.peer.PeerPoll;
+import io.cairn.kernel.peer.PeerResponse.NotNow;
 import io.cairn.spi.store.Member;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A view of peer health that treats members with damaged engines as disconnected. Such a member
  * stays connected while it rebuilds its engine, but does not vote. It can return to service only if
  * the other members form a majority.
  */
-record SoundPeers(PeerHealth health, Set<Long> damaged) implements PeerHealth {
-  private static final long RESPONSE_NANOS = TimeUnit.SECONDS.toNanos(1);
-
+record SoundPeers(PeerHealth health, List<Long> damaged) implements PeerHealth {
   /**
    * Asks each connected voter whether its engine is intact. If a voter does not respond, its engine
    * is assumed to be intact.
    */
   static CompletableFuture<SoundPeers> ask(
       List<Member> voters, PeerHealth health, PeerCalls calls) {
-    Set<Long> damaged = new ConcurrentSkipListSet<>();
-    CompletableFuture<?>[] asked =
+    List<Long> connected =
         voters.stream()
             .map(Member::id)
-            .filter(voter -> health.connectedNanos(voter) != DISCONNECTED)
-            .map(voter ->
-                calls
-                    .ask(voter, new PeerRequest.Soundness(), RESPONSE_NANOS)
-                    .thenAccept(response -> {
-                      if (response instanceof PeerResponse.NotNow) {
-                        damaged.add(voter);
-                      }
-                    })
-                    .toCompletableFuture())
-            .toArray(CompletableFuture<?>[]::new);
-    return CompletableFuture.allOf(asked).handle((_, _) -> new SoundPeers(health, damaged));
+            .filter(id -> health.connectedNanos(id) != DISCONNECTED)
+            .toList();
+    return PeerPoll.ofSoundness(calls, connected)
+        .thenApply(poll ->
+            new SoundPeers(
+                health,
+                connected.stream().filter(id -> poll.find(id, NotNow.class).isPresent()).toList()));
   }
 
   @Override

@@ -5,7 +5,7 @@ import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.kernel.directory.Finding;
 import io.cairn.kernel.peer.PeerCalls;
-import io.cairn.kernel.peer.PeerRequest;
+import io.cairn.kernel.peer.PeerPoll;
 import io.cairn.kernel.peer.PeerResponse;
 import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.request.StoreFutures;
@@ -17,13 +17,11 @@ import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.storage.StorageException;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -43,7 +41,6 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 public final class DamagedStorage implements Consumer<StorageException.Damaged> {
-  private static final long RESPONSE_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final int RETRIES_PER_REMINDER = 30;
@@ -239,23 +236,15 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
   }
 
   private CompletableFuture<Census> takeCensus() {
-    PeerCalls calls = new PeerCalls(network);
     int voters = voters().size();
-    List<Long> sound = new CopyOnWriteArrayList<>();
-    List<CompletableFuture<?>> asked = new ArrayList<>();
-    for (long voter : otherVoters()) {
-      asked.add(
-          calls
-              .ask(voter, new PeerRequest.Soundness(), RESPONSE_NANOS)
-              .thenAccept(response -> {
-                if (response instanceof PeerResponse.Sound) {
-                  sound.add(voter);
-                }
-              })
-              .toCompletableFuture());
-    }
-    return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-        .handle((_, _) -> new Census(sound, voters));
+    List<Long> others = otherVoters();
+    return PeerPoll.ofSoundness(new PeerCalls(network), others)
+        .thenApply(poll ->
+            new Census(
+                others.stream()
+                    .filter(id -> poll.find(id, PeerResponse.Sound.class).isPresent())
+                    .toList(),
+                voters));
   }
 
   private List<Long> voters() {
