@@ -67,7 +67,7 @@ final class FaultyHistory implements AutoCloseable {
     try {
       for (Actor actor : actors) {
         Step step = steps.get(actor.number());
-        threads.add(Thread.ofVirtual().start(() -> repeat(actor, step)));
+        threads.add(Thread.ofPlatform().daemon().start(() -> repeat(actor, step)));
       }
       for (int i = 0; i < FAULTS; i++) {
         awaitRequests(random.nextInt(40));
