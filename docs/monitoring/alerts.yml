@@ -178,6 +178,15 @@ groups:
           summary: "no member of {{ $labels.job }} writes the archive"
           action: Check that the cluster has a leader, and that every member has the option --archive-url.
 
+      - alert: CairnArchiveIsNotShared
+        expr: increase(cairn_archive_failures_total{activity="check"}[5m]) > 0
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} does not find the leader's uploads in the archive"
+          action: Give all members the same bucket or shared volume in --archive-url, and check that the leader can update it.
+
       - alert: CairnArchiveHasGap
         expr: increase(cairn_archive_gaps_total[1h]) > 0
         labels:

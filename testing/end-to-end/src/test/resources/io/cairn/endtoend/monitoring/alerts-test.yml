@@ -192,6 +192,8 @@ tests:
         values: '0.5x9 60+60x20'
       - series: 'cairn_archive_gaps_total{instance="m1",job="cairn"}'
         values: '0x9 1x90'
+      - series: 'cairn_archive_failures_total{activity="check",instance="m2",job="cairn"}'
+        values: '0x9 7+7x20'
       - series: 'cairn_archive_active{instance="m1",job="cairn"}'
         values: '1x30 0x20'
       - series: 'cairn_archive_active{instance="m2",job="cairn"}'
@@ -209,6 +211,19 @@ tests:
             exp_annotations:
               summary: the archive of m1 lacks the last 10m 0s
               action: Look for 'cannot update the archive' in the leader's log. Otherwise a base is being uploaded, or the store is slow.
+      - eval_time: 15m
+        alertname: CairnArchiveIsNotShared
+      - eval_time: 25m
+        alertname: CairnArchiveIsNotShared
+        exp_alerts:
+          - exp_labels:
+              activity: check
+              instance: m2
+              job: cairn
+              severity: critical
+            exp_annotations:
+              summary: m2 does not find the leader's uploads in the archive
+              action: Give all members the same bucket or shared volume in --archive-url, and check that the leader can update it.
       - eval_time: 9m
         alertname: CairnArchiveHasGap
       - eval_time: 11m
