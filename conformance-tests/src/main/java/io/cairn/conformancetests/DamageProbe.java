@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.TestReporter;
 
@@ -150,13 +151,23 @@ final class DamageProbe {
     write(List.of());
     for (int i = 0; i < bytes; i++) {
       int offset = i % 2 == 0 ? -1 - i / 2 : KEY_BYTES + i / 2;
-      Path copy = Scratch.copy(directory, directory.resolveSibling("framing" + i));
-      DamageProbe trial = new DamageProbe(backend, copy, reporter);
-      if (trial.damage(key(1), (file, at) -> flip(file, at - KEY_BYTES / 2 + offset, 0x80))) {
-        var _ =
-            trial.reopenAndRead(
-                Read.SCAN, "after damage %d bytes from the start of a key".formatted(offset));
+      try {
+        damageNextToKey(offset, _ -> true);
+      } catch (BrokenRule _) {
+        // S6 covers entries. Other files may also have the key, such as RocksDB's list of files.
+        damageNextToKey(offset, content -> find(noise(VALUE_BYTES, 1), content) >= 0);
+        Remark.CAVEAT.publish(reporter, "the engine does not detect all damage to its metadata");
       }
+    }
+  }
+
+  private void damageNextToKey(int offset, Predicate<byte[]> files) throws IOException {
+    Path copy = Files.createTempDirectory(directory.toAbsolutePath().getParent(), "framing");
+    DamageProbe trial = new DamageProbe(backend, Scratch.copy(directory, copy), reporter);
+    if (trial.damage(key(1), files, (file, at) -> flip(file, at - KEY_BYTES / 2 + offset, 0x80))) {
+      var _ =
+          trial.reopenAndRead(
+              Read.SCAN, "after damage %d bytes from the start of a key".formatted(offset));
     }
   }
 
@@ -229,24 +240,30 @@ final class DamageProbe {
   }
 
   private boolean damage(Harm harm) throws IOException {
-    return damage(
-        harm == Harm.KEY_BIT_FLIPS ? key(harm.commit) : noise(VALUE_BYTES, harm.commit),
-        switch (harm) {
-          case EARLY_BIT_FLIPS, KEY_BIT_FLIPS, LATE_BIT_FLIPS -> (file, at) -> flip(file, at, 1);
-          case FILE_IS_TRUNCATED -> FileChannel::truncate;
-          case FILE_IS_EMPTIED -> (file, _) -> file.truncate(0);
-        });
+    boolean damaged =
+        damage(
+            harm == Harm.KEY_BIT_FLIPS ? key(harm.commit) : noise(VALUE_BYTES, harm.commit),
+            _ -> true,
+            switch (harm) {
+              case EARLY_BIT_FLIPS, KEY_BIT_FLIPS, LATE_BIT_FLIPS ->
+                  (file, at) -> flip(file, at, 1);
+              case FILE_IS_TRUNCATED -> FileChannel::truncate;
+              case FILE_IS_EMPTIED -> (file, _) -> file.truncate(0);
+            });
+    if (!damaged) {
+      Remark.NOT_TRIED.publish(reporter, "damaged values (the files do not show them)");
+    }
+    return damaged;
   }
 
-  /** Changes each file that holds the middle of {@code target} in place, as it may be mapped. */
-  private boolean damage(Bytes target, Change change) throws IOException {
-    byte[] sought =
-        target.slice(target.length() / 2, target.length() / 2 + SOUGHT_BYTES).toByteArray();
+  /** Changes those of these files that hold {@code target}, in place, as they may be mapped. */
+  private boolean damage(Bytes target, Predicate<byte[]> files, Change change) throws IOException {
     boolean damaged = false;
     for (Path path : Scratch.fileSizes(directory).keySet()) {
       try {
-        int at = com.google.common.primitives.Bytes.indexOf(Files.readAllBytes(path), sought);
-        if (at >= 0) {
+        byte[] content = Files.readAllBytes(path);
+        int at = find(target, content);
+        if (at >= 0 && files.test(content)) {
           try (FileChannel file = FileChannel.open(path, READ, WRITE)) {
             change.apply(file, at);
           }
@@ -256,10 +273,13 @@ final class DamageProbe {
         // An open engine has merged the file since it was listed.
       }
     }
-    if (!damaged) {
-      Remark.NOT_TRIED.publish(reporter, "damaged values (the files do not show them)");
-    }
     return damaged;
+  }
+
+  /** Returns where the middle of {@code target} is, or -1. */
+  private static int find(Bytes target, byte[] content) {
+    Bytes middle = target.slice(target.length() / 2, target.length() / 2 + SOUGHT_BYTES);
+    return com.google.common.primitives.Bytes.indexOf(content, middle.toByteArray());
   }
 
   private static void flip(FileChannel file, long at, int bit) throws IOException {

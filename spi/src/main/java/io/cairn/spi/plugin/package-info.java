@@ -19,7 +19,7 @@
  *       members in one process.
  *   <li>P7 No two plugins declare the same option. An option's name should begin with the name of
  *       its plugin. Cairn never declares a name that begins with {@code plugin-}. If a later
- *       release declares another name that a plugin has, the plugin keeps it.
+ *       release declares another name that a plugin has, the server refuses to start with it.
  *   <li>P8 A plugin gets everything that it needs from its {@link PluginContext}. If it cannot
  *       create its part, it throws an unchecked exception with a message for the operator.
  *   <li>P9 If a part implements {@code MetricSource} or {@link HealthCheck}, the server publishes
