@@ -39,7 +39,7 @@ record ProtectionCheck(OptionTable table, Map<String, String> given, ConfigError
         refuse(
             "%s has a comment after its value; put the comment on a line of its own. If '#' belongs to the value, give it in a file or a flag"
                 .formatted(entry));
-      } else if (entry.value().isEmpty() && entry.isRead() && text(option.name()).isEmpty()) {
+      } else if (entry.value().isBlank() && entry.isRead() && text(option.name()).isEmpty()) {
         empty.add(option.name());
         if (!rules.mayBeEmpty() && isUndecided(option, rules)) {
           refuse(
@@ -121,7 +121,7 @@ record ProtectionCheck(OptionTable table, Map<String, String> given, ConfigError
   }
 
   private String text(String option) {
-    return given.getOrDefault(option, "");
+    return given.getOrDefault(option, "").strip();
   }
 
   private void refuse(String problem) {

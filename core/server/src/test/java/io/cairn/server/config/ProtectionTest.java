@@ -38,6 +38,12 @@ final class ProtectionTest {
   }
 
   @Test
+  void blankValueCountsAsEmpty() {
+    assertThatThrownBy(() -> readFile("audit-log: ' '", Map.of()))
+        .hasMessageContaining("'audit-log' is empty");
+  }
+
+  @Test
   void settingOfAMissingPluginIsRefused() {
     assertThatThrownBy(() -> readFile("plugin-policy-prefix: /f/", Map.of()))
         .hasMessageContainingAll("plugin-policy-prefix", "--plugins-dir");
