@@ -73,6 +73,14 @@ public final class Rejoins {
     return next == null ? member : latest(next);
   }
 
+  /** The members that the log of {@code member} tells the operator to start. */
+  public List<SimulatedMember> awaitedBy(SimulatedMember member) {
+    return cluster.members().values().stream()
+        .filter(each -> member.rejoin().asksForFounders() && cluster.founders().contains(each.id()))
+        .map(this::latest)
+        .toList();
+  }
+
   boolean isReplaced(SimulatedMember member) {
     return successors.containsKey(member.id());
   }

@@ -31,6 +31,7 @@ final class SimulatedRejoin {
 
   private boolean hasFoundLoss;
   private boolean hasPublished;
+  private boolean asksForFounders;
   private List<String> contacts = List.of();
 
   SimulatedRejoin(SimulatedCluster cluster, SimulatedMember member, Rng rng) {
@@ -88,6 +89,13 @@ final class SimulatedRejoin {
         && cluster.invariants().configuration().voters().stream()
             .map(cluster::urlOf)
             .noneMatch(contacts::contains);
+  }
+
+  /**
+   * Whether the member has never run, and its log tells the operator to start the other founders.
+   */
+  boolean asksForFounders() {
+    return asksForFounders && member.isNew() && member.isRunning();
   }
 
   private String nameOf(long id) {
@@ -150,6 +158,8 @@ final class SimulatedRejoin {
     } else if (message.startsWith("this member cannot join")
         && List.of(fields).toString().contains("has been removed from the cluster")) {
       member.departed();
+    } else if (message.startsWith("this member cannot join")) {
+      asksForFounders = List.of(fields).toString().contains("when all initial members respond");
     } else if (message.startsWith("this member is repairing itself") && needsNewId() && strikes()) {
       cluster.reached().count("power cuts during a rejoin");
       member.crashWithin(rng.below(OPERATIONS_MAX));

@@ -107,7 +107,7 @@ final class Repairs {
    * @return whether any member was repaired, in which case the timeout restarts
    */
   boolean repairMoreIfNeeded() {
-    if (bringBackIfNeeded()) {
+    if (bringBackIfNeeded() || startFoundersIfAsked()) {
       return true;
     }
     List<Configuration> counting = new ArrayList<>();
@@ -122,6 +122,21 @@ final class Repairs {
       more |= repairMajorityOf(configuration.voters());
     }
     return more;
+  }
+
+  /**
+   * Follows the advice of a founder that has never run. With {@code --auto-rejoin}, it waits for
+   * all other founders, because any of them may know that it has voted before.
+   */
+  private boolean startFoundersIfAsked() {
+    List<SimulatedMember> faulty =
+        core.stream()
+            .flatMap(member -> cluster.rejoins().awaitedBy(member).stream())
+            .distinct()
+            .filter(founder -> !core.contains(founder))
+            .toList();
+    faulty.forEach(this::repair);
+    return !faulty.isEmpty();
   }
 
   private boolean repairMajorityOf(List<Long> voting) {
