@@ -341,6 +341,14 @@ public final class CairnClient implements AutoCloseable {
     return new CairnClient(new Session(session, Utf8.encode(prefix)));
   }
 
+  /**
+   * Returns {@code operation} in a form that a transaction in another {@link #namespace} refuses. A
+   * recipe does this with the operations that it hands out, whose keys its user does not see.
+   */
+  public Op bind(Op operation) {
+    return operation.boundTo(session.namespace());
+  }
+
   /** Returns a view of this client whose methods return futures. */
   public AsyncClient async() {
     return new AsyncClient(this);

@@ -6,15 +6,24 @@ import io.cairn.spi.store.DeleteRequest;
 import io.cairn.spi.store.Operation;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.RangeRequest;
+import org.jspecify.annotations.Nullable;
 
 /** An operation of a transaction. Immutable. */
 public sealed class Op {
   private final Keys keys;
   private final Operation operation;
 
+  /** The only namespace in which this may be committed, if there is one. */
+  private final @Nullable Namespace home;
+
   private Op(Keys keys, Operation operation) {
+    this(keys, operation, null);
+  }
+
+  private Op(Keys keys, Operation operation, @Nullable Namespace home) {
     this.keys = keys;
     this.operation = operation;
+    this.home = home;
   }
 
   /** Sets a key. */
@@ -57,6 +66,18 @@ public sealed class Op {
   }
 
   final Operation operation() {
+    return operation;
+  }
+
+  final Op boundTo(Namespace namespace) {
+    return new Op(keys, operation, namespace);
+  }
+
+  final Operation operationIn(Namespace namespace) {
+    if (home != null && !home.equals(namespace)) {
+      throw new IllegalArgumentException(
+          "the operation on " + keys + " belongs to another namespace; commit it through that one");
+    }
     return operation;
   }
 

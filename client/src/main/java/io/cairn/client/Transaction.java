@@ -40,8 +40,8 @@ public sealed class Transaction {
     TxnRequest request =
         new TxnRequest(
             when.conditions.stream().map(Condition::compare).toList(),
-            success.stream().map(Op::operation).toList(),
-            failure.stream().map(Op::operation).toList());
+            success.stream().map(op -> op.operationIn(when.session.namespace())).toList(),
+            failure.stream().map(op -> op.operationIn(when.session.namespace())).toList());
     Function<StoreService, CompletionStage<TxnResult>> send = store -> when.session.txn(request);
     TxnResult result =
         RemoteStore.isReadOnly(request)

@@ -45,6 +45,7 @@ public final class Counter {
 
   /** Adds {@code delta} as part of a transaction in the same namespace, and returns the sum. */
   public long add(Stm stm, long delta) {
+    stm.requireNamespaceOf(cairn, key);
     long sum = Math.addExact(parse(stm.get(key)), delta);
     stm.put(key, Long.toString(sum));
     return sum;

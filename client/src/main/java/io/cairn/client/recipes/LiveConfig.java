@@ -164,7 +164,7 @@ public final class LiveConfig<T> implements Supplier<T>, AutoCloseable {
         // The exception's message may quote a secret.
         LOG.log(
             Level.WARNING,
-            "the configuration '%s' keeps its last good value, because its parser threw %s"
+            "the configuration '%s' keeps its last good value, because the new one is missing or invalid (%s)"
                 .formatted(name, e.getClass().getName()));
       }
       return;

@@ -123,6 +123,15 @@ public final class Stm {
     included.add(operation);
   }
 
+  /**
+   * Makes the commit fail unless {@code owner}, which has {@code key}, is in the same namespace.
+   */
+  void requireNamespaceOf(CairnClient owner, String key) {
+    if (!owner.equals(cairn)) {
+      include(owner.bind(Op.get(key)));
+    }
+  }
+
   private static Function<Stm, Boolean> returningTrue(Consumer<Stm> function) {
     return stm -> {
       function.accept(stm);

@@ -32,10 +32,10 @@ import org.jspecify.annotations.Nullable;
  * A queue whose items return when their worker dies. An item has one claim at a time, and is
  * delivered until a worker {@linkplain Job#complete completes} it. Compactions do not affect it.
  *
- * <p>Each key below {@code name/} is an item, and items are delivered in key order. A key begins
- * with the producer's time, as in {@code Queue} of etcd's Go client, which can therefore add items.
- * It must not take any, because it ignores claims. Those are below {@code name.claims/}, and idle
- * workers wait below {@code name.waiters/}.
+ * <p>An item's key is {@code name/} and the producer's time, and items are delivered in key order.
+ * That is so in {@code Queue} of etcd's Go client too, which can therefore add items. It must not
+ * take any, because it ignores claims. Those are below {@code name.claims/}, and idle workers wait
+ * below {@code name.waiters/}.
  */
 @ThreadSafe
 public final class WorkQueue {
@@ -51,6 +51,11 @@ public final class WorkQueue {
   private final byte[] itemPrefix;
   private final byte[] claimPrefix;
 
+  /** Items begin with a digit, so a queue such as {@code name/dead} is separate. */
+  private final byte[] itemsBegin;
+
+  private final byte[] itemsEnd;
+
   /** The work for one item. */
   @FunctionalInterface
   public interface Handler {
@@ -65,6 +70,8 @@ public final class WorkQueue {
     this.waiter = cairn.contender(name + ".waiters").withTtl(ttl);
     this.itemPrefix = (name + "/").getBytes(UTF_8);
     this.claimPrefix = (name + ".claims/").getBytes(UTF_8);
+    this.itemsBegin = (name + "/0").getBytes(UTF_8);
+    this.itemsEnd = (name + "/:").getBytes(UTF_8); // ':' follows '9'.
   }
 
   /** Returns the queue with that name. */
@@ -89,17 +96,17 @@ public final class WorkQueue {
 
   /** Returns an operation that adds one item, for a transaction in the same namespace. */
   public Op adding(String value) {
-    return Op.put(newKey(), value);
+    return cairn.bind(Op.put(newKey(), value));
   }
 
   /** Returns an operation that adds one binary item. */
   public Op adding(byte[] value) {
-    return Op.put(newKey(), value);
+    return cairn.bind(Op.put(newKey(), value));
   }
 
   /** Counts the items that are not completed, including those that are claimed. */
   public long size() {
-    return cairn.count(Keys.prefix(itemPrefix));
+    return cairn.count(Keys.between(itemsBegin, itemsEnd));
   }
 
   /** Waits for an item, and claims it. The wait continues through outages. */
@@ -141,12 +148,12 @@ public final class WorkQueue {
     Query claims = Query.of(Keys.prefix(claimPrefix)).keysOnly();
     Listing lastClaim = cairn.list(claims.descending().limit(1));
     long revision = lastClaim.revision();
-    byte[] from = itemPrefix;
+    byte[] from = itemsBegin;
     if (lastClaim.total() > 0) {
       // The claims are usually on the first items. Counts show that, without listing the claims.
       byte[] last = itemOf(lastClaim.first().orElseThrow());
       from = Arrays.copyOf(last, last.length + 1);
-      Query passed = Query.of(Keys.between(itemPrefix, from)).keysOnly().at(revision);
+      Query passed = Query.of(Keys.between(itemsBegin, from)).keysOnly().at(revision);
       if (cairn.list(passed.limit(1)).total() != lastClaim.total()) {
         Set<ByteBuffer> claimed = new HashSet<>();
         cairn.list(claims.at(revision)).forEach(each -> claimed.add(ByteBuffer.wrap(itemOf(each))));
@@ -158,8 +165,7 @@ public final class WorkQueue {
                 .orElse(from);
       }
     }
-    byte[] end = (name + "0").getBytes(UTF_8); // '0' follows '/'.
-    return cairn.list(Query.of(Keys.between(from, end)).limit(1).at(revision)).first();
+    return cairn.list(Query.of(Keys.between(from, itemsEnd)).limit(1).at(revision)).first();
   }
 
   private byte[] itemOf(Entry claim) {
@@ -180,7 +186,9 @@ public final class WorkQueue {
 
     Contender by(Contender contender) {
       return contender.claiming(
-          id -> findFree().map(this::vacancy), Keys.prefix(itemPrefix), Keys.prefix(claimPrefix));
+          id -> findFree().map(this::vacancy),
+          Keys.between(itemsBegin, itemsEnd),
+          Keys.prefix(claimPrefix));
     }
 
     private Vacancy vacancy(Entry item) {

@@ -87,6 +87,31 @@ abstract class RecipesContract {
   }
 
   @Test
+  void queueLeavesTheItemsOfOneBelowItsName(CairnClient cairn) {
+    WorkQueue jobs = WorkQueue.of(cairn, "jobs");
+
+    WorkQueue.of(cairn, "jobs/dead").add("poison");
+
+    assertThat(jobs.poll(ZERO)).isEmpty();
+    assertThat(jobs.size()).isZero();
+  }
+
+  @Test
+  void recipeIsRefusedInATransactionOfAnotherNamespace(CairnClient cairn) {
+    WorkQueue queue = WorkQueue.of(cairn.namespace("ns/"), "q");
+    Counter counter = Counter.of(cairn.namespace("ns/"), "n");
+
+    assertThatThrownBy(() -> cairn.atomically(queue.adding("a")))
+        .isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> Stm.call(cairn, stm -> counter.add(stm, 1)))
+        .isInstanceOf(IllegalArgumentException.class);
+
+    Stm.run(cairn.namespace("ns/"), stm -> stm.include(queue.adding("" + counter.add(stm, 1))));
+    assertThat(queue.take().value()).isEqualTo("1");
+    assertThat(cairn.get("n")).isEmpty();
+  }
+
+  @Test
   void itemOfADeadWorkerGoesToAWaitingOne(CairnClient cairn) {
     WorkQueue queue = WorkQueue.of(cairn, "q").withTtl(TTL);
     queue.add(new byte[] {-1, 0});
