@@ -223,6 +223,14 @@ public final class Bootstrap {
     return awaited;
   }
 
+  /** Whether another cluster than the one of the options waits for this member to join it. */
+  boolean isAdded(Survey survey) {
+    return survey.running().values().stream()
+        .filter(cluster -> cluster.clusterId() != clusterId())
+        .map(cluster -> matching(peerUrls(), cluster.membership().members()))
+        .anyMatch(self -> self != null && self.name().isEmpty());
+  }
+
   /**
    * Returns the ids of a founder, unless a running member reports that it has been started before.
    * That keeps a member from voting twice after losing its directory. Silent members do not count,
@@ -257,7 +265,10 @@ public final class Bootstrap {
     StartRefusal refusal =
         new StartRefusal(
             "cannot fetch cluster info from peer urls: could not retrieve cluster information from"
-                + " the given URLs",
+                + " the given URLs"
+                + (contacts().isEmpty()
+                    ? "; set --initial-cluster to the value that 'etcdctl member add' has printed"
+                    : ""),
             contacts().stream()
                 .map(url ->
                     "could not get cluster response from %s: %s"

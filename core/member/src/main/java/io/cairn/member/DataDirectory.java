@@ -8,10 +8,11 @@ import io.cairn.kernel.cluster.Departure;
 import io.cairn.kernel.cluster.Joiner;
 import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.kernel.cluster.Survey;
+import io.cairn.kernel.directory.Marks;
+import io.cairn.kernel.directory.Marks.Mark;
 import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.directory.Repairs;
-import io.cairn.member.Marks.Mark;
 import io.cairn.member.StartAction.Fact;
 import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.StoppedMember;
@@ -132,10 +133,13 @@ final class DataDirectory {
     }
   }
 
-  /** Decides again about a sole member, whose founders at {@code urls} have another cluster. */
-  void learnAlone(List<String> urls, Steps steps) throws IOException {
+  /**
+   * Decides again with {@code fact}, knowing that the founders at {@code urls} have another
+   * cluster.
+   */
+  void learn(Steps steps, Fact fact, List<String> urls) throws IOException {
     foundersElsewhere = urls;
-    learn(steps, Fact.ALONE);
+    learn(steps, fact);
   }
 
   /** Reads the identity. A member that is being replaced may have lost it. */
@@ -178,8 +182,9 @@ final class DataDirectory {
       case CALLED -> marks.has(Mark.CALLED);
       case KEPT_DATA -> repairs.findKeptMember().isPresent();
       case AWAITED -> founders.discover().findAwaited(survey).isPresent();
+      case ADDED -> founders.discover().isAdded(survey);
       case FOUNDER_ELSEWHERE -> !foundersElsewhere.isEmpty();
-      case SURVEYED, UNLISTED, ALONE -> learned.contains(fact);
+      case SURVEYED, UNLISTED, UNPUBLISHED, ALONE -> learned.contains(fact);
     };
   }
 
@@ -312,6 +317,10 @@ final class DataDirectory {
           throw new StartRefusal(
               "--force-new-cluster needs a member of the cluster, but this one's log does not list"
                   + " it; use the option on another member, or restore a backup");
+      case REFUSE_SEPARATE_SURVIVOR ->
+          throw force.refuse(
+              "this member has never served, and the members at %s run another cluster. To join them, add it with 'etcdctl member add', and empty its data directory. To keep its data instead, stop them, and empty theirs"
+                  .formatted(foundersElsewhere));
       case REFUSE_UNFINISHED_REJOIN ->
           throw new StartRefusal(
               "--force-new-cluster finds no data, because this member has not finished a rejoin. Use another member if one is left. To continue with its former data, move '%1$s/member' away, and put '%1$s/%2$s' in its place"

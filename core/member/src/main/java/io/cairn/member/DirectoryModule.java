@@ -3,6 +3,7 @@ package io.cairn.member;
 
 import dagger.Module;
 import dagger.Provides;
+import io.cairn.kernel.directory.Marks;
 import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.spi.environment.Disk;

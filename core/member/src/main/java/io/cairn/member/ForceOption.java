@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.member;
 
-import io.cairn.member.Marks.Mark;
+import io.cairn.kernel.directory.Marks;
+import io.cairn.kernel.directory.Marks.Mark;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.ThreadSafe;
 import jakarta.inject.Inject;

@@ -21,6 +21,7 @@ import io.cairn.spi.network.MemberNetwork;
 import jakarta.inject.Inject;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -88,10 +89,22 @@ final class ForcedStart {
           "the cluster has refused this data directory as an older copy, or has removed its"
               + " member");
     }
-    var inquiry = new TakeoverInquiry(takeover, network, join, founders.known().contacts());
+    List<String> contacts = founders.known().contacts();
+    var inquiry = new TakeoverInquiry(takeover, network, join, contacts);
+    boolean hasServed =
+        kernel.members().membership().findMember(self.memberId()).stream()
+            .anyMatch(member -> !member.clientUrls().isEmpty());
     return steps.then(
         steps.untilEnd(inquiry.start()),
         peers -> {
+          if (!hasServed) {
+            home.learn(
+                steps,
+                StartAction.Fact.UNPUBLISHED,
+                contacts.stream()
+                    .filter(url -> inquiry.hasOtherCluster(url, self.clusterId()))
+                    .toList());
+          }
           Optional<String> objection = takeover.findObjection(peers);
           if (objection.isPresent()) {
             throw option.refuse(objection.get());

@@ -276,7 +276,7 @@ public final class MemberRun implements AutoCloseable {
     return replication.sharedLogName().isEmpty() && OtherStores.isAlone(kernel())
         ? steps.then(
             parts.otherStores.get().askFounders(home.identity().clusterId()),
-            urls -> home.learnAlone(urls, steps))
+            urls -> home.learn(steps, StartAction.Fact.ALONE, urls))
         : done();
   }
 

@@ -46,6 +46,7 @@ enum StartAction {
   REFUSE_FORCE_ELSEWHERE,
   REFUSE_OUSTED_SURVIVOR,
   REFUSE_UNLISTED_SURVIVOR,
+  REFUSE_SEPARATE_SURVIVOR,
   REFUSE_UNFINISHED_REJOIN;
 
   /**
@@ -113,6 +114,10 @@ enum StartAction {
     SURVEYED,
     /** A cluster that the options do not found lists this member as a founder that never ran. */
     AWAITED,
+    /** A cluster that the options do not found has added this member, which has not started. */
+    ADDED,
+    /** This member has never served. Known when a takeover has asked the peers. */
+    UNPUBLISHED,
     /** The log does not list this member. Known when a takeover has read the log. */
     UNLISTED,
     /** The cluster has only ever had this member. Known when it has applied its log. */
@@ -175,6 +180,10 @@ enum StartAction {
       if (facts.hold(Fact.UNLISTED)) {
         return facts.hold(Fact.KEPT_DATA) ? REFUSE_UNFINISHED_REJOIN : REFUSE_UNLISTED_SURVIVOR;
       }
+      // It has no leader because its founders have another store, and not because they are lost.
+      if (facts.hold(Fact.UNPUBLISHED) && facts.hold(Fact.FOUNDER_ELSEWHERE)) {
+        return REFUSE_SEPARATE_SURVIVOR;
+      }
       boolean isOusted = facts.hold(Fact.SUPERSEDED) || facts.hold(Fact.FORKED);
       return isOusted && !facts.hold(Fact.ACCEPTS_LOSS) ? REFUSE_OUSTED_SURVIVOR : OPEN;
     }
@@ -209,7 +218,7 @@ enum StartAction {
       if (facts.hold(Fact.MAY_ASK_PEERS)) {
         return ASK_PEERS;
       }
-      return facts.hold(Fact.JOINS) ? JOIN : FOUND;
+      return facts.hold(Fact.JOINS) || facts.hold(Fact.ADDED) ? JOIN : FOUND;
     }
     boolean mayCreate = !facts.hold(Fact.FORCED) && !facts.hold(Fact.JOINS);
     if (mayCreate || !facts.hold(Fact.SEEDABLE)) {

@@ -118,6 +118,15 @@ final class StartActionTest {
           row(OPEN, USED, HAS_LOG, FORCED, KEPT_DATA),
           row(REFUSE_EMPTY_SURVIVOR, EMPTY, FORCED),
           row(JOIN, EMPTY, JOINS),
+          row(JOIN, EMPTY, Fact.ADDED),
+          row(
+              StartAction.REFUSE_SEPARATE_SURVIVOR,
+              USED,
+              HAS_LOG,
+              FORCED,
+              Fact.UNPUBLISHED,
+              FOUNDER_ELSEWHERE),
+          row(OPEN, USED, HAS_LOG, FORCED, Fact.UNPUBLISHED),
           row(ASK_PEERS, EMPTY, MAY_ASK_PEERS),
           row(ASK_PEERS, EMPTY, MAY_ASK_PEERS, JOINS),
           row(RETRY_FIRST_START, EMPTY, HAS_IDENTITY, OTHER_BACKEND, OTHER_CONSENSUS),
@@ -205,11 +214,13 @@ final class StartActionTest {
   void noStoreBeginsOrServesWhileAFactSuggestsThatAnotherExists() throws IOException {
     requireOfAllCombinations((action, known) ->
         switch (action) {
-          case FOUND, ASK_PEERS -> known.has(SURVEYED) && known.lacks(OTHER_DIRECTORY, AWAITED);
+          case FOUND -> known.has(SURVEYED) && known.lacks(OTHER_DIRECTORY, AWAITED, Fact.ADDED);
+          case ASK_PEERS -> known.has(SURVEYED) && known.lacks(OTHER_DIRECTORY, AWAITED);
           case OPEN_STORE -> known.lacks(OTHER_DIRECTORY);
           case FORGET -> known.lacks(CALLED);
           case OPEN ->
-              known.has(FORCED)
+              (known.has(FORCED)
+                      && (known.lacks(Fact.UNPUBLISHED) || known.lacks(FOUNDER_ELSEWHERE)))
                   || (known.lacks(SUPERSEDED, FORKED, CALLED)
                       && (known.lacks(ALONE) || known.lacks(FOUNDER_ELSEWHERE)));
           default -> true;

@@ -71,8 +71,40 @@ final class SecondStoreTest {
 
     assertThatThrownBy(() -> start(0, cluster(0)))
         .hasMessageContainingAll("127.0.0.1", "member add");
+    String backup = directory.resolve("empty.db").toString();
+    assertThat(
+            SmallDistributionRestoreTest.tool(
+                Distribution.installed(), "snapshot", "save", backup, "--data-dir=" + data(0)))
+        .startsWith("exit 1")
+        .contains("--accept-data-loss");
     stop(start(0, cluster(0), FORCE));
     put(start(0, cluster(0)));
+  }
+
+  @Test
+  void addedMemberJoinsWithoutTheStateExisting() {
+    EmbeddedServer first = start(0, cluster(0));
+    put(first);
+    var _ =
+        first
+            .store()
+            .cluster()
+            .add(Caller.LOCAL, List.of(urls.get(1)), false)
+            .toCompletableFuture()
+            .join();
+
+    assertHasKey(start(1, cluster(0, 1)));
+  }
+
+  @Test
+  void memberThatNeverServedDoesNotTakeOverBesideItsFounders() throws Exception {
+    Future<EmbeddedServer> second = launch(1, cluster(0, 1, 2));
+    var _ = start(2, cluster(0, 1, 2));
+    var _ = second.get();
+    restore(0, cluster(0, 1, 2));
+
+    assertThatThrownBy(() -> start(0, cluster(0, 1, 2), FORCE))
+        .hasMessageContainingAll(urls.get(1), "member add");
   }
 
   @Test

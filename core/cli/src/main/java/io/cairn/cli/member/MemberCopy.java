@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  * its files, and the original may be the last copy of a store.
  */
 record MemberCopy(Path target, Predicate<String> isOfLog) {
-  private static final String WANTED = "FORMAT|CURRENT.*|engine-.*";
+  private static final String WANTED = "FORMAT|CALLED|CURRENT.*|engine-.*";
 
   /**
    * Adds the files that the data directory {@code source} has, and replaces those of equal name.

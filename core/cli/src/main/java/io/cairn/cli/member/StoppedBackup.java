@@ -17,6 +17,7 @@ import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.cluster.Membership;
 import io.cairn.kernel.directory.DamageMarks;
 import io.cairn.kernel.directory.EngineDirectories;
+import io.cairn.kernel.directory.Marks;
 import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.state.StoredNumbers;
@@ -135,6 +136,9 @@ public final class StoppedBackup {
           .findCause()
           .ifPresent(
               cause -> doubts.add("its storage is marked as damaged (" + cause.text() + ")"));
+      if (new Marks(copy).has(Marks.Mark.CALLED)) {
+        doubts.add("it is a new store, which was founded while its cluster ran on other members");
+      }
       boolean isReplayed = replay(copy, self, engine, doubts);
       try (StorageView view = engine.view()) {
         // A member that is catching up has only a part of what was written before it was added.

@@ -30,6 +30,7 @@ public final class TakeoverInquiry {
   private final long electionNanos;
   private final long begunNanos;
   private final Map<String, ClusterDescription> lastResponses = new TreeMap<>();
+  private final Map<String, Long> clusterIds = new TreeMap<>();
   private final CompletableFuture<Collection<ClusterDescription>> result =
       new CompletableFuture<>();
 
@@ -55,6 +56,14 @@ public final class TakeoverInquiry {
     return result;
   }
 
+  /**
+   * Whether {@code url} has responded for a cluster other than {@code own}. Call this at the end.
+   */
+  @OnLane("any")
+  public boolean hasOtherCluster(String url, long own) {
+    return clusterIds.getOrDefault(url, own) != own;
+  }
+
   private void ask() {
     if (!result.isDone()) {
       var _ =
@@ -66,6 +75,7 @@ public final class TakeoverInquiry {
   private void decide(Survey survey) {
     Map<String, ClusterDescription> responses = survey.running();
     responses.forEach(takeover::heard);
+    responses.forEach((url, peer) -> clusterIds.put(url, peer.clusterId()));
     responses.values().removeIf(peer -> !takeover.counts(peer));
     lastResponses.putAll(responses);
     boolean mayLoseLeader =

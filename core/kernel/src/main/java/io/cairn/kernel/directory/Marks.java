@@ -1,15 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.member;
+package io.cairn.kernel.directory;
 
-import io.cairn.kernel.directory.MemberDirectory;
-import io.cairn.kernel.directory.SmallFile;
 import io.cairn.spi.environment.Disk;
 import java.io.IOException;
 import java.util.Optional;
 
 /** What a run tells later runs. Each mark is a file in {@code member}, as older releases expect. */
-record Marks(Disk disk) {
-  enum Mark {
+public record Marks(Disk disk) {
+  public enum Mark {
     /** Where {@code --force-new-cluster} was used up, and why it was refused, if it was. */
     FORCED,
     /** Another member has taken over. It has this member's id and the kind of its departure. */
@@ -28,19 +26,19 @@ record Marks(Disk disk) {
     }
   }
 
-  boolean has(Mark mark) throws IOException {
+  public boolean has(Mark mark) throws IOException {
     return disk.exists(mark.path());
   }
 
-  Optional<String> find(Mark mark) throws IOException {
+  public Optional<String> find(Mark mark) throws IOException {
     return has(mark) ? Optional.of(SmallFile.read(disk, mark.path())) : Optional.empty();
   }
 
-  void write(Mark mark, String text) throws IOException {
+  public void write(Mark mark, String text) throws IOException {
     SmallFile.replace(disk, mark.path(), text);
   }
 
-  void clear(Mark... marks) throws IOException {
+  public void clear(Mark... marks) throws IOException {
     for (Mark mark : marks) {
       if (has(mark)) {
         disk.remove(mark.path());
