@@ -39,6 +39,7 @@ import io.cairn.server.discovery.FounderDiscovery;
 import io.cairn.server.metrics.ServerMetrics;
 import io.cairn.server.plugins.Choice;
 import io.cairn.server.plugins.ComparedSettings;
+import io.cairn.server.plugins.Installed;
 import io.cairn.server.process.IndexLimit;
 import io.cairn.server.process.LogOptions;
 import io.cairn.server.process.MachineSpareMemory;
@@ -126,6 +127,7 @@ final class MemberAssembly {
             ? Optional.of(new ConsensusSource.SharedLog(shared, parts, stopRequested))
             : Optional.empty();
     StorageBackend backend = parts.backend();
+    Installed outermost = parts.backendStack().outermost();
     boolean isDurable = backend.descriptor().offers(StorageBackend.DURABLE);
     MemoryPlan plan = planMemory(isDurable);
     parts.get(ClientMemory.class).setCapacity(plan.clientBytes());
@@ -152,7 +154,7 @@ final class MemberAssembly {
             new StorageSource(
                 parts.backendStack().name(),
                 isDurable,
-                directory -> openEngine(backend, directory, plan)))
+                directory -> openEngine(outermost, backend, directory, plan)))
         .consensus(new ConsensusSource(parts::consensus, consensus.stoppedMember(), sharedLog))
         .access(access)
         .host(host)
@@ -242,7 +244,7 @@ final class MemberAssembly {
             settings.policy()));
   }
 
-  private StorageEngine openEngine(StorageBackend backend, String directory, MemoryPlan plan) {
+  private StorageEngine openEngine(Installed plugin, StorageBackend backend, String directory, MemoryPlan plan) {
     try {
       disk.createDirectories(NATIVES);
     } catch (IOException e) {
@@ -259,7 +261,7 @@ final class MemberAssembly {
     if (!backend.descriptor().offers(StorageBackend.DURABLE)) {
       loadRestoredRows(engine, directory, plan);
     }
-    return metrics.measured(engine);
+    return metrics.measured(engine, plugin::publishMetrics);
   }
 
   private void loadRestoredRows(StorageEngine engine, String directory, MemoryPlan plan) {

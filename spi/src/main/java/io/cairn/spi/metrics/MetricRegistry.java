@@ -19,7 +19,7 @@ public final class MetricRegistry {
   /** Bounds the reports on a source that keeps making up names. */
   private static final int REPORTS_PER_SOURCE_MAX = 32;
 
-  private record Entry(MetricSource source, MetricSource wrapper, Set<String> reported) {}
+  private record Entry(MetricSource source, MetricSource wrapper, String prefix, Set<String> reported) {}
 
   private final List<Entry> own = new CopyOnWriteArrayList<>();
   private final List<Entry> foreign = new CopyOnWriteArrayList<>();
@@ -50,12 +50,28 @@ public final class MetricRegistry {
    * Registers {@code source} if it is not registered yet. It is called through {@code wrapper}. A
    * source that is not Cairn's own is collected once in this call, to check its metrics.
    */
-  @SuppressWarnings("ReferenceEquality") // Equal sources may measure different components.
   public void add(MetricSource source, MetricSource wrapper) {
+    register(source, wrapper, "");
+  }
+
+  /** Like {@link #add(MetricSource, MetricSource)}, but each report names {@code plugin}. */
+  public void add(MetricSource source, MetricSource wrapper, String plugin) {
+    register(source, wrapper, "in the plugin '" + plugin + "', ");
+  }
+
+  /** Removes the source that is called through {@code wrapper}, if there is one. */
+  @SuppressWarnings("ReferenceEquality") // Equal sources may measure different components.
+  public void remove(MetricSource wrapper) {
+    own.removeIf(each -> each.wrapper() == wrapper);
+    foreign.removeIf(each -> each.wrapper() == wrapper);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Equal sources may measure different components.
+  private void register(MetricSource source, MetricSource wrapper, String prefix) {
     boolean isOwn = source.getClass().getName().startsWith("io.cairn.");
     List<Entry> entries = isOwn ? own : foreign;
     if (entries.stream().noneMatch(each -> each.source() == source)) {
-      Entry entry = new Entry(source, wrapper, ConcurrentHashMap.newKeySet());
+      Entry entry = new Entry(source, wrapper, prefix, ConcurrentHashMap.newKeySet());
       if (!isOwn) {
         // A part may fail before it has started. A failure that lasts is reported by collect.
         collect(entry, new NoSink(), new HashMap<>(), (same, failure) -> {});
@@ -94,7 +110,7 @@ public final class MetricRegistry {
 
   private void report(Entry entry, String why) {
     if (entry.reported().size() < REPORTS_PER_SOURCE_MAX && entry.reported().add(why)) {
-      dropped.accept(entry.source(), why);
+      dropped.accept(entry.source(), entry.prefix() + why);
     }
   }
 

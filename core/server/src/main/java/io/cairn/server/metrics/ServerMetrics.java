@@ -7,6 +7,7 @@ import io.cairn.server.config.ServerConfig;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.metrics.MetricRegistry;
+import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.plugin.PluginRegistry;
 import io.cairn.spi.storage.StorageEngine;
 import io.opentelemetry.api.GlobalOpenTelemetry;
@@ -15,6 +16,7 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /** All metrics of one server. */
 @ThreadSafe
@@ -37,7 +39,7 @@ public final class ServerMetrics implements AutoCloseable {
       TimeSource time) {
     this.member = config.name();
     this.registry = registry;
-    this.engines = new EngineMetrics(time);
+    this.engines = new EngineMetrics(time, registry);
     registry.add(new ProcessMetrics());
     registry.add(new RuntimeMetrics());
     registry.add(new ReleaseMetrics(plugins));
@@ -47,9 +49,13 @@ public final class ServerMetrics implements AutoCloseable {
     registry.add(engines);
   }
 
-  /** Wraps the engine to measure its calls. */
-  public StorageEngine measured(StorageEngine engine) {
-    return engines.measured(engine);
+  /**
+   * Wraps the engine to measure its calls.
+   *
+   * @param publish registers the engine's own metrics as those of its plugin
+   */
+  public StorageEngine measured(StorageEngine engine, BiConsumer<MetricSource, MetricRegistry> publish) {
+    return engines.measured(engine, source -> publish.accept(source, registry));
   }
 
   /** Registers {@code part} as a metric source, if it publishes metrics. */

@@ -77,6 +77,11 @@ public record BackendStack(Installed backend, List<Installed> decorators) {
         .collect(Collectors.joining("+"));
   }
 
+  /** The plugin whose engine the server calls. */
+  public Installed outermost() {
+    return decorators.isEmpty() ? backend : decorators.getLast();
+  }
+
   /** Wraps the configured backend in its decorators, which {@code configure} prepares. */
   public StorageBackend decorate(
       StorageBackend configured, Function<Installed, StorageDecorator> configure) {

@@ -139,11 +139,16 @@ public record Installed(
   /** Publishes the metrics and the health of a part that this plugin has created (P9). */
   public void publish(Object part, MetricRegistry metrics, PluginRegistry registry) {
     if (part instanceof MetricSource source) {
-      metrics.add((MetricSource) ContextSwitch.unwrap(part), source);
+      publishMetrics(source, metrics);
     }
     if (part instanceof HealthCheck check) {
       registry.addCheck(name(), check);
     }
+  }
+
+  /** Publishes the metrics of a part of this plugin, until they are removed from the registry. */
+  public void publishMetrics(MetricSource part, MetricRegistry metrics) {
+    metrics.add((MetricSource) ContextSwitch.unwrap(part), part, name());
   }
 
   /** The plugin's kind. */

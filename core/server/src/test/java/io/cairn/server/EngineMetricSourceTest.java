@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.apigrpc.GrpcPlugin;
+import io.cairn.backendmemory.MemoryBackend;
+import io.cairn.consensusraft.runtime.RaftPlugin;
+import io.cairn.distribution.Distribution;
+import io.cairn.distribution.EmbeddedServer;
+import io.cairn.networkgrpc.GrpcNetworkPlugin;
+import io.cairn.spi.metrics.MetricRegistry;
+import io.cairn.spi.metrics.MetricSink;
+import io.cairn.spi.metrics.MetricSource;
+import io.cairn.spi.plugin.PluginContext;
+import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.storage.StorageBackend;
+import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.storage.StorageOptions;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The metrics of a storage engine count as those of its plugin. */
+final class EngineMetricSourceTest {
+  @Test
+  void engineCannotDisplaceAMetricOfTheServerAndTheWarningNamesItsPlugin(@TempDir Path scratch)
+      throws Exception {
+    Backend backend = new Backend();
+    Distribution distribution =
+        () -> Set.of(backend, new RaftPlugin(), new GrpcNetworkPlugin(), new GrpcPlugin());
+    Path log = scratch.resolve("log");
+
+    try (var _ =
+        EmbeddedServer.start(
+            distribution, "--data-dir=" + scratch.resolve("member"), "--log-outputs=" + log)) {
+      assertThat(backend.scrape())
+          .contains("gauge etcd_server_has_leader", "counter mine_total")
+          .doesNotContain("counter etcd_server_has_leader");
+    }
+
+    assertThat(backend.scrape()).doesNotContain("counter mine_total");
+    assertThat(Files.readAllLines(log))
+        .filteredOn(line -> line.contains("an invalid metric"))
+        .singleElement()
+        .asString()
+        .contains("the plugin 'mine'", "'etcd_server_has_leader'");
+  }
+
+  private static final class Backend implements StorageBackend {
+    private final CompletableFuture<MetricRegistry> registry = new CompletableFuture<>();
+
+    @Override
+    public PluginDescriptor descriptor() {
+      return PluginDescriptor.of(
+          "mine", PluginDescriptor.Kind.STORAGE, PluginDescriptor.SPI_VERSION, "for a test");
+    }
+
+    @Override
+    public StorageBackend configure(PluginContext context) {
+      registry.complete(context.get(MetricRegistry.class));
+      return this;
+    }
+
+    /** The class of a proxy is in none of Cairn's packages. */
+    @Override
+    public StorageEngine open(StorageOptions options) {
+      StorageEngine engine = new MemoryBackend().open(options);
+      MetricSource metrics =
+          sink -> {
+            sink.counter("etcd_server_has_leader", "").add(7);
+            sink.counter("mine_total", "").add(1);
+          };
+      return (StorageEngine)
+          Proxy.newProxyInstance(
+              getClass().getClassLoader(),
+              new Class<?>[] {StorageEngine.class, MetricSource.class},
+              (_, method, arguments) ->
+                  method.invoke(method.getName().equals("collect") ? metrics : engine, arguments));
+    }
+
+    List<String> scrape() {
+      Names names = new Names(new ArrayList<>());
+      registry.join().collect(names, (_, failure) -> names.all().add(failure.toString()));
+      return names.all();
+    }
+  }
+
+  private record Names(List<String> all) implements MetricSink {
+    @Override
+    public Values counter(String name, String help) {
+      return (_, _) -> all.add("counter " + name);
+    }
+
+    @Override
+    public Values gauge(String name, String help) {
+      return (_, _) -> all.add("gauge " + name);
+    }
+
+    @Override
+    public Distributions histogram(String name, String help) {
+      return (_, _) -> all.add("histogram " + name);
+    }
+  }
+}
