@@ -3,6 +3,7 @@ package io.cairn.conformancetests.report;
 
 import io.cairn.conformancetests.internal.Thrown;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -17,6 +18,9 @@ import org.opentest4j.TestAbortedException;
  * for example in an IDE or a build log.
  */
 public final class RuleExplainer implements TestExecutionExceptionHandler {
+  /** A chain of causes may be circular. */
+  private static final int CAUSES_MAX = 4;
+
   private final Catalogue catalogue;
 
   /** Creates an explainer that looks up rules in {@code catalogue}. */
@@ -47,8 +51,13 @@ public final class RuleExplainer implements TestExecutionExceptionHandler {
     }
     if (Thrown.isForeignAssertion(thrown)) {
       message.append(Thrown.describe(thrown));
+    } else if (thrown instanceof AssertionError) {
+      message.append(thrown.getMessage());
     } else {
-      message.append(thrown instanceof AssertionError ? thrown.getMessage() : thrown.toString());
+      message.append(thrown);
+      Stream.iterate(thrown.getCause(), Objects::nonNull, Throwable::getCause)
+          .limit(CAUSES_MAX)
+          .forEach(cause -> message.append("\ncaused by: ").append(cause));
     }
     if (thrown instanceof BrokenRule own) {
       throw new BrokenRule(own.rule(), message.toString(), own.getCause());

@@ -35,7 +35,7 @@ final class RuleExplainerTest {
 
       @Test
       void throwsNothing() {
-        throw new IllegalStateException("no numbers");
+        throw new IllegalStateException("no numbers", new ArithmeticException("overflow"));
       }
     }
   }
@@ -53,6 +53,6 @@ final class RuleExplainerTest {
             assertThat(failure.message()).contains("expected: 4", "was: 3").doesNotContain("-ea"))
         .anySatisfy(
             failure -> assertThat(failure.message()).contains("end=0x0", "Log.java:9", "-ea"))
-        .anySatisfy(failure -> assertThat(failure.message()).contains("no numbers"));
+        .anySatisfy(failure -> assertThat(failure.message()).contains("no numbers\ncaused by: java.lang.ArithmeticException: overflow"));
   }
 }
