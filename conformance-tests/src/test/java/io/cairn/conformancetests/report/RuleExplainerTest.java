@@ -53,6 +53,8 @@ final class RuleExplainerTest {
             assertThat(failure.message()).contains("expected: 4", "was: 3").doesNotContain("-ea"))
         .anySatisfy(
             failure -> assertThat(failure.message()).contains("end=0x0", "Log.java:9", "-ea"))
-        .anySatisfy(failure -> assertThat(failure.message()).contains("no numbers\ncaused by: java.lang.ArithmeticException: overflow"));
+        .anySatisfy(failure ->
+            assertThat(failure.message())
+                .contains("no numbers\ncaused by: java.lang.ArithmeticException: overflow"));
   }
 }

@@ -244,7 +244,8 @@ final class MemberAssembly {
             settings.policy()));
   }
 
-  private StorageEngine openEngine(Installed plugin, StorageBackend backend, String directory, MemoryPlan plan) {
+  private StorageEngine openEngine(
+      Installed plugin, StorageBackend backend, String directory, MemoryPlan plan) {
     try {
       disk.createDirectories(NATIVES);
     } catch (IOException e) {

@@ -19,7 +19,8 @@ public final class MetricRegistry {
   /** Bounds the reports on a source that keeps making up names. */
   private static final int REPORTS_PER_SOURCE_MAX = 32;
 
-  private record Entry(MetricSource source, MetricSource wrapper, String prefix, Set<String> reported) {}
+  private record Entry(
+      MetricSource source, MetricSource wrapper, String prefix, Set<String> reported) {}
 
   private final List<Entry> own = new CopyOnWriteArrayList<>();
   private final List<Entry> foreign = new CopyOnWriteArrayList<>();

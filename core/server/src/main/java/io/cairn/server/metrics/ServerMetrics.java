@@ -54,7 +54,8 @@ public final class ServerMetrics implements AutoCloseable {
    *
    * @param publish registers the engine's own metrics as those of its plugin
    */
-  public StorageEngine measured(StorageEngine engine, BiConsumer<MetricSource, MetricRegistry> publish) {
+  public StorageEngine measured(
+      StorageEngine engine, BiConsumer<MetricSource, MetricRegistry> publish) {
     return engines.measured(engine, source -> publish.accept(source, registry));
   }
 
