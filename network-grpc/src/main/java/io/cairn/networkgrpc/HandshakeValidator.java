@@ -17,9 +17,11 @@ record HandshakeValidator(PeerIdentity self, PeerTable table, Callbacks callback
     if (handshake.clusterId() != self.clusterId()) {
       return new Rejection(
           Refusal.OTHER_CLUSTER,
-          ("cluster ID mismatch: %x belongs to cluster %x, %x to cluster %x; check the "
-                  + "peer URLs, and that both members were first started with the same "
-                  + "--initial-cluster and --initial-cluster-token")
+          ("cluster ID mismatch: %x belongs to cluster %x, %x to cluster %x; check the peer URLs,"
+               + " and that both members were first started with the same --initial-cluster and"
+               + " --initial-cluster-token. If one has begun an empty store by mistake, stop it,"
+               + " empty its data directory, and start it with --initial-cluster-state=existing and"
+               + " the other's members in --initial-cluster")
               .formatted(
                   handshake.from(), handshake.clusterId(), self.memberId(), self.clusterId()));
     }

@@ -248,9 +248,10 @@ public final class Bootstrap {
             "if its data directory is lost, remove the member and add it again, or use"
                 + " --auto-rejoin");
       }
-      if (cluster.clusterId() == ids.clusterId() && cluster.membership().isRemoved(self)) {
+      if (cluster.membership().isRemoved(self)) {
         throw new StartRefusal(
-            "member " + MemberIds.text(self) + " has been permanently removed from the cluster");
+            "member " + MemberIds.text(self) + " has been permanently removed from the cluster",
+            "to join it again, run 'etcdctl member add', and use the options that it prints");
       }
     }
     return ids;

@@ -319,7 +319,7 @@ final class DataDirectory {
                   + " it; use the option on another member, or restore a backup");
       case REFUSE_SEPARATE_SURVIVOR ->
           throw force.refuse(
-              "this member has never served, and the members at %s run another cluster. To join them, add it with 'etcdctl member add', and empty its data directory. To keep its data instead, stop them, and empty theirs"
+              "this member had never served, and the members at %s ran another cluster. To join them, add it with 'etcdctl member add', and empty its data directory. To keep its data instead, stop them, empty theirs, and start them only after this one"
                   .formatted(foundersElsewhere));
       case REFUSE_UNFINISHED_REJOIN ->
           throw new StartRefusal(

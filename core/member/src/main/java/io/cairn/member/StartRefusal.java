@@ -66,7 +66,7 @@ public final class StartRefusal extends IllegalStateException {
 
   static StartRefusal secondStore(String caller) {
     return new StartRefusal(
-        "this member has founded a new store, but %s has called it for a running cluster with the same id, so this member stops. If its former data directory exists, mount it or correct --data-dir. Otherwise remove the member and add it again. Only then empty this data directory, and start the member with the options that 'etcdctl member add' prints. If that cluster is obsolete, stop its members, and start this one once with --force-new-cluster"
+        "this member has founded a new store, but %s has called it for a running cluster with the same id, so this member stops. If its former data directory exists, mount it or correct --data-dir. Otherwise remove the member and add it again, unless you have just done so. Only then empty this data directory, and start the member with the options that 'etcdctl member add' prints. If that cluster is obsolete, stop its members, and start this one once with --force-new-cluster"
             .formatted(caller));
   }
 

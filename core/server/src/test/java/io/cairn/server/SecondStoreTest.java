@@ -108,6 +108,21 @@ final class SecondStoreTest {
   }
 
   @Test
+  void noStoreBeginsBesideARestoredMemberThatWasForced() throws Exception {
+    String all = cluster(0, 1, 2);
+    for (int member = 0; member < 3; member++) {
+      restore(member, all);
+    }
+    assertHasKey(start(0, all, FORCE));
+
+    for (Future<EmbeddedServer> other : List.of(launch(1, all), launch(2, all))) {
+      assertThatThrownBy(other::get).hasMessageContaining("has taken over");
+    }
+    StoredMember.delete(data(1));
+    assertThatThrownBy(() -> start(1, all)).hasMessageContaining("permanently removed");
+  }
+
+  @Test
   void callersOfAnotherClusterDoNotStopANewStore() throws Exception {
     Future<EmbeddedServer> second = launch(1, cluster(0, 1, 2));
     var _ = start(2, cluster(0, 1, 2));

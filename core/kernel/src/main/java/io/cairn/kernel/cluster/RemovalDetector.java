@@ -261,11 +261,15 @@ final class RemovalDetector implements MemberRegistry.Listener {
             && !own.membership().isRemoved(peer.memberId());
     ForcedRemoval forced = isRemoved ? peer.forcedRemovals().get(self) : null;
     boolean hasRefused = refusers.contains(peer.memberId());
+    // A survivor that has never met this member may be of a former cluster with the same id. It
+    // cannot stop a store that has served, but no store begins beside it.
+    boolean isUnused =
+        own.membership().members().stream().allMatch(member -> member.clientUrls().isEmpty());
     if (own.yieldsTo(peer)) {
       giveWay(peer, Departure.FORKED);
     } else if (forced != null
         && (forced.incarnation() == incarnation
-            || (forced.incarnation() == 0 && (isAlone || hasRefused)))) {
+            || (forced.incarnation() == 0 && (isAlone || hasRefused || isUnused)))) {
       State state = context.statePublisher().state();
       long committed =
           Math.max(state.appliedIndex(), context.consensus().status().committedIndex());
