@@ -61,7 +61,10 @@ final class AutoRejoin {
       network.describeUntilStart(ClusterDescription.UNFOUNDED.encode());
     }
     return new Joiner(
-        candidate, environment.get(), old -> record(old.id(), "the data directory is empty"));
+        candidate,
+        environment.get(),
+        old -> record(old.id(), "the data directory is empty"),
+        founders.discover()::findAwaited);
   }
 
   /**

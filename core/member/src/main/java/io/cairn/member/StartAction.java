@@ -209,6 +209,10 @@ enum StartAction {
       if (facts.hold(Fact.FORCED)) {
         return facts.hold(Fact.KEPT_DATA) ? REFUSE_UNFINISHED_REJOIN : REFUSE_EMPTY_SURVIVOR;
       }
+      // This founder asks its peers again and again, and they must be able to ask it at once.
+      if (!facts.hold(Fact.JOINS) && facts.hold(Fact.MAY_ASK_PEERS)) {
+        return ASK_PEERS;
+      }
       if (!facts.hold(Fact.SURVEYED)) {
         return SURVEY;
       }

@@ -127,7 +127,7 @@ final class StartActionTest {
               Fact.UNPUBLISHED,
               FOUNDER_ELSEWHERE),
           row(OPEN, USED, HAS_LOG, FORCED, Fact.UNPUBLISHED),
-          row(ASK_PEERS, EMPTY, MAY_ASK_PEERS),
+          row(ASK_PEERS, Set.of(), MAY_ASK_PEERS),
           row(ASK_PEERS, EMPTY, MAY_ASK_PEERS, JOINS),
           row(RETRY_FIRST_START, EMPTY, HAS_IDENTITY, OTHER_BACKEND, OTHER_CONSENSUS),
           row(OPEN, USED, HAS_LOG),
@@ -215,7 +215,9 @@ final class StartActionTest {
     requireOfAllCombinations((action, known) ->
         switch (action) {
           case FOUND -> known.has(SURVEYED) && known.lacks(OTHER_DIRECTORY, AWAITED, Fact.ADDED);
-          case ASK_PEERS -> known.has(SURVEYED) && known.lacks(OTHER_DIRECTORY, AWAITED);
+          // The joiner of a founder looks for a cluster that awaits it.
+          case ASK_PEERS ->
+              known.lacks(OTHER_DIRECTORY) && (known.lacks(JOINS) || known.lacks(AWAITED));
           case OPEN_STORE -> known.lacks(OTHER_DIRECTORY);
           case FORGET -> known.lacks(CALLED);
           case OPEN ->

@@ -143,16 +143,21 @@ final class SecondStoreTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"new", "existing"})
-  void emptyFoundersJoinARestoredOne(String state) throws Exception {
+  @ValueSource(
+      strings = {
+        "--initial-cluster-state=new",
+        "--initial-cluster-state=existing",
+        "--auto-rejoin"
+      })
+  void emptyFoundersJoinARestoredOne(String option) throws Exception {
     String all = cluster(0, 1, 2);
     Path log = directory.resolve("log");
     restore(0, all);
     var _ = launch(0, all, "--log-outputs=" + log);
     awaitText(log, "now serving peer traffic");
 
-    Future<EmbeddedServer> second = launch(1, all, "--initial-cluster-state=" + state);
-    assertHasKey(start(2, all, "--initial-cluster-state=" + state));
+    Future<EmbeddedServer> second = launch(1, all, option);
+    assertHasKey(start(2, all, option));
     assertHasKey(second.get());
   }
 

@@ -22,6 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -99,6 +100,7 @@ public final class Joiner {
   private final Candidate candidate;
   private final Environment environment;
   private final Consumer<Member> beforeReplacing;
+  private final Function<Survey, Optional<Ids>> findAwaited;
   private final long electionNanos;
   private final CompletableFuture<Ids> result = new CompletableFuture<>();
 
@@ -127,6 +129,20 @@ public final class Joiner {
    *     fails the join
    */
   public Joiner(Candidate candidate, Environment environment, Consumer<Member> beforeReplacing) {
+    this(candidate, environment, beforeReplacing, _ -> Optional.empty());
+  }
+
+  /**
+   * Creates a joiner whose founder may have other ids than its options give.
+   *
+   * @param findAwaited finds the ids under which a restored cluster lists the founder
+   */
+  public Joiner(
+      Candidate candidate,
+      Environment environment,
+      Consumer<Member> beforeReplacing,
+      Function<Survey, Optional<Ids>> findAwaited) {
+    this.findAwaited = findAwaited;
     this.candidate = candidate;
     this.environment = environment;
     this.beforeReplacing = beforeReplacing;
@@ -218,7 +234,10 @@ public final class Joiner {
   private void decide(Survey survey) {
     Collection<ClusterDescription> running = survey.running().values();
     Optional<Ids> founder =
-        candidate.founder().filter(ids -> running.stream().allMatch(each -> awaits(each, ids)));
+        candidate
+            .founder()
+            .map(ids -> findAwaited.apply(survey).orElse(ids))
+            .filter(ids -> running.stream().allMatch(each -> awaits(each, ids)));
     if (founder.isPresent()) {
       found(founder.get(), survey);
       return;
