@@ -6,9 +6,9 @@ import io.cairn.environment.RotatingFile;
 import io.cairn.environment.ThreadLanes;
 import io.cairn.kernel.Kernel;
 import io.cairn.kernel.directory.Repairs;
+import io.cairn.server.audit.AuditHook;
 import io.cairn.server.audit.AuditLog;
 import io.cairn.server.audit.AuditOptions;
-import io.cairn.server.audit.AuditedStore;
 import io.cairn.server.config.ClientOptions;
 import io.cairn.server.config.ClusterOptions;
 import io.cairn.server.config.ServerConfig;
@@ -17,7 +17,7 @@ import io.cairn.server.metrics.ServerMetrics;
 import io.cairn.server.plugins.Choice;
 import io.cairn.server.plugins.Installed;
 import io.cairn.server.process.LogOptions;
-import io.cairn.spi.auth.AccessPlugin;
+import io.cairn.server.requests.HookedStore;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.plugin.PluginDescriptor;
@@ -193,18 +193,11 @@ final class ClientService {
     started.add("audit log", records::close);
     metrics.add(records);
     repairs.listen(repair -> records.add(repair, time.wallMillis()));
-    AccessPlugin.Parts access = parts.access();
-    var audited =
-        AuditedStore.of(
-            store,
-            audit,
-            records,
-            access.control(),
-            access.authenticator(),
-            time,
-            listeners.getFirst().transport()::errorText);
-    parts.requestPlugins().audit(audited);
-    return audited;
+    var hook =
+        new AuditHook(
+            audit, records, parts.access(), time, listeners.getFirst().transport()::errorText);
+    parts.requestPlugins().audit(hook);
+    return HookedStore.of(store, hook);
   }
 
   private static OutputStream open(AuditOptions audit) throws IOException {

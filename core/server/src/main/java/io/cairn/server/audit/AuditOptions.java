@@ -98,6 +98,11 @@ public record AuditOptions(
         .toList();
   }
 
+  /** Whether the reads or writes of any keys are recorded. */
+  boolean namesKeys() {
+    return !writes.isEmpty() || !reads.isEmpty();
+  }
+
   /** Whether any key in {@code range} begins with one of {@code prefixes}. */
   static boolean concerns(List<Bytes> prefixes, KeyRange range) {
     for (Bytes prefix : prefixes) {

@@ -16,6 +16,7 @@ import io.cairn.spi.internal.coordination.WaitingCall;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.StoreException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,7 +25,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the audit records for a call once the call has completed. */
+/**
+ * Creates the audit records for a call once the call has completed. Calls made by the process
+ * itself are not recorded.
+ */
 @ThreadSafe
 record Recorder(
     AuditLog log,
@@ -184,8 +188,15 @@ record Recorder(
   record What(String call, List<Detail> details, @Nullable KeyRange keys) {
     static final String ROUTE = "Route";
 
-    static What of(String call, KeyRange keys) {
-      return new What(call, List.of(), keys);
+    /** Describes a call without keys. The details are alternating names and values. */
+    static What of(String call, String... details) {
+      return of(call, null, details);
+    }
+
+    static What of(String call, @Nullable KeyRange keys, String... details) {
+      Detail[] pairs = new Detail[details.length / 2];
+      Arrays.setAll(pairs, i -> new Detail(details[2 * i], details[2 * i + 1]));
+      return new What(call, List.of(pairs), keys);
     }
 
     /**
@@ -195,19 +206,6 @@ record Recorder(
      */
     boolean isAboutData() {
       return call.equals(ROUTE) || (keys != null && details.isEmpty());
-    }
-
-    /** Describes a call with up to two details, given as alternating names and values. */
-    static What of(String call, String... details) {
-      return new What(
-          call,
-          switch (details.length) {
-            case 0 -> List.of();
-            case 2 -> List.of(new Detail(details[0], details[1]));
-            default ->
-                List.of(new Detail(details[0], details[1]), new Detail(details[2], details[3]));
-          },
-          null);
     }
   }
 }

@@ -3,39 +3,20 @@ package io.cairn.server.inspection;
 
 import io.cairn.kernel.Kernel;
 import io.cairn.kernel.inspection.RevisionClock;
+import io.cairn.server.requests.HookedStore;
 import io.cairn.server.requests.PacedCalls;
 import io.cairn.spi.auth.AccessPlugin;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
-import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.store.AuthService;
-import io.cairn.spi.store.Bytes;
-import io.cairn.spi.store.Caller;
-import io.cairn.spi.store.ClusterService;
-import io.cairn.spi.store.KvService;
-import io.cairn.spi.store.LeaseService;
-import io.cairn.spi.store.MaintenanceService;
 import io.cairn.spi.store.StoreService;
-import io.cairn.spi.store.WatchService;
 import java.nio.file.Path;
-import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 
-/** The store that transports serve. It measures requests, and can be inspected. */
-@ThreadSafe
-public record InspectedStore(
-    KvService kv,
-    WatchService watch,
-    LeaseService lease,
-    ClusterService cluster,
-    MaintenanceService maintenance,
-    AuthService auth,
-    BiFunction<Caller, Bytes, CompletionStage<Bytes>> inspector,
-    BooleanSupplier serving)
-    implements StoreService {
+/** Creates the store that transports serve. It measures requests, and can be inspected. */
+public final class InspectedStore {
+  private InspectedStore() {}
+
   /**
    * Wraps the store of a member that has caught up with its cluster.
    *
@@ -60,24 +41,6 @@ public record InspectedStore(
     UndoRuns undos = new UndoRuns(store, clock, lane, scheduler.lane("undo"), log, dataDirectory);
     Inspector inspector = new Inspector(store.kv(), kernel, clock, meter, lane, undos);
     kernel.peerInspection().respondWith(inspector::respondToPeer);
-    return new InspectedStore(
-        new MeteredKeys(store.kv(), meter),
-        (caller, wake) -> new MeteredWatch(store.watch().open(caller, wake), caller, meter),
-        new MeteredLeases(store.lease(), meter),
-        store.cluster(),
-        store.maintenance(),
-        new MeteredAuth(store.auth(), meter),
-        inspector::respond,
-        kernel::isServing);
-  }
-
-  @Override
-  public CompletionStage<Bytes> inspect(Caller caller, Bytes request) {
-    return inspector.apply(caller, request);
-  }
-
-  @Override
-  public boolean isServing() {
-    return serving.getAsBoolean();
+    return HookedStore.of(store, meter, inspector::respond);
   }
 }

@@ -7,6 +7,8 @@ import io.cairn.environment.Printable;
 import io.cairn.kernel.request.StoreFutures;
 import io.cairn.operations.inspection.Load;
 import io.cairn.server.requests.PacedCalls;
+import io.cairn.server.requests.StoreCall;
+import io.cairn.server.requests.StoreHook;
 import io.cairn.spi.auth.AccessPlugin;
 import io.cairn.spi.auth.AccessView;
 import io.cairn.spi.auth.Identity;
@@ -14,17 +16,20 @@ import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.internal.JsonString;
+import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.DeleteResult;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.RangeAnswer;
 import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.WatchStream;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Measures the requests of clients. It counts each one, and logs those that are slow. */
@@ -35,56 +40,50 @@ record Meter(
     TimeSource time,
     EventLog log,
     long slowNanos,
-    PacedCalls paced) {
+    PacedCalls paced)
+    implements StoreHook {
   private static final int USER_CHARS_MAX = 128;
 
-  /** Counts a request that began at {@code begunNanos} when it ends. Returns {@code response}. */
-  <R> CompletionStage<R> measure(
-      Caller caller, Summary request, long begunNanos, CompletionStage<R> response) {
+  @Override
+  public <R> CompletionStage<R> around(
+      Caller caller, StoreCall call, Supplier<CompletionStage<R>> next) {
+    Summary request = Summary.of(call);
+    if (request == null) {
+      return next.get();
+    }
+    long begunNanos = time.nanos();
+    CompletionStage<R> response = next.get();
     CompletableFuture<R> future = response.toCompletableFuture();
+    String login =
+        call instanceof StoreCall.Auth(AuthRequest.Authenticate user) ? user.name() : null;
     if (future.state() == Future.State.SUCCESS) {
-      ended(caller, request, begunNanos, future.resultNow(), null);
+      ended(caller, login, request, begunNanos, future.resultNow(), null);
     } else {
       var _ =
           future.whenComplete(
-              (result, failure) -> ended(caller, request, begunNanos, result, failure));
+              (result, failure) -> ended(caller, login, request, begunNanos, result, failure));
     }
     return response;
   }
 
-  /** Only a successful login names its user, because a refused name may be a mistyped password. */
-  <R> CompletionStage<R> measureLogin(
-      Caller caller, String user, long begunNanos, CompletionStage<R> response) {
-    var _ =
-        response.whenComplete((result, failure) ->
-            ended(
-                caller,
-                failure == null ? user : null,
-                Summary.of(Kind.LOGIN),
-                begunNanos,
-                result,
-                failure));
-    return response;
+  @Override
+  public WatchStream watch(Caller caller, WatchStream stream, Runnable wake) {
+    return new MeteredWatch(stream, caller, this);
   }
 
   long now() {
     return time.nanos();
   }
 
-  /** Counts a request, or a further part of its response if it has no operations. */
-  void ended(
-      Caller caller,
-      Summary request,
-      long begunNanos,
-      @Nullable Object response,
-      @Nullable Throwable failure) {
-    ended(caller, null, request, begunNanos, response, failure);
+  /** Counts a watcher, or events. */
+  void watched(Caller caller, Summary request, long begunNanos) {
+    ended(caller, null, request, begunNanos, null, null);
   }
 
   @SuppressWarnings("ReferenceEquality") // Only Caller.LOCAL stands for the process itself.
   private void ended(
       Caller caller,
-      @Nullable String loggedIn,
+      @Nullable String login,
       Summary request,
       long begunNanos,
       @Nullable Object response,
@@ -98,7 +97,9 @@ record Meter(
     boolean isRejected =
         failure != null
             && StoreFutures.unwrapped(failure).reason() instanceof Reason.InvalidAuthToken;
-    String user = loggedIn != null ? truncated(loggedIn) : isRejected ? "" : userOf(caller);
+    // Only a successful login names its user, because a refused name may be a mistyped password.
+    String user =
+        login != null && failure == null ? truncated(login) : isRejected ? "" : userOf(caller);
     String address = caller.call().remoteAddress();
     counters.add(
         new Served(

@@ -39,12 +39,10 @@ final class MeteredWatch implements WatchStream {
   public void create(WatchRequest request) {
     long begun = meter.now();
     stream.create(request);
-    meter.ended(
+    meter.watched(
         caller,
         new Summary(Kind.WATCH, new KeyRange(request.key(), request.rangeEnd()), 1, 0),
-        begun,
-        null,
-        null);
+        begun);
   }
 
   @Override
@@ -53,12 +51,10 @@ final class MeteredWatch implements WatchStream {
     if (message instanceof WatchMessage.Events events) {
       uncountedBytes += Summary.sum(events.runs());
       if (uncountedBytes >= SAMPLE_BYTES) {
-        meter.ended(
+        meter.watched(
             caller,
             new Summary(Kind.EVENTS, KeyRange.single(firstKey(events.runs())), 0, uncountedBytes),
-            meter.now(),
-            null,
-            null);
+            meter.now());
         uncountedBytes = 0;
       }
     }

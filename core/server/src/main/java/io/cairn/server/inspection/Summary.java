@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.server.inspection;
 
+import io.cairn.server.requests.StoreCall;
+import io.cairn.server.requests.StoreCall.Plain;
+import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Compare;
 import io.cairn.spi.store.DeleteRequest;
@@ -38,15 +41,41 @@ record Summary(Kind kind, KeyRange range, int operations, long bytes) {
     range = new KeyRange(copy(range.key()), copy(range.end()));
   }
 
-  static Summary of(Kind kind) {
+  /** Summarizes a call; null if it is not counted. */
+  static @Nullable Summary of(StoreCall call) {
+    return switch (call) {
+      case StoreCall.Keys(Operation operation) -> of(kindOf(operation), operation);
+      case StoreCall.StreamedRead(RangeRequest read) -> of(Kind.STREAMED_LIST, read);
+      case StoreCall.StreamedPart(KeyRange range) -> new Summary(Kind.STREAMED_LIST, range, 0, 0);
+      case StoreCall.Usage usage -> new Summary(Kind.COUNT, usage.range(), 1, 0);
+      case StoreCall.Compact _ -> of(Kind.COMPACT);
+      case StoreCall.LeaseGrant _ -> of(Kind.LEASE_GRANT);
+      case StoreCall.LeaseRevoke _ -> of(Kind.LEASE_REVOKE);
+      case Plain.LEASE_RENEWAL -> of(Kind.LEASE_RENEWAL);
+      case Plain.LEASE_QUERY -> of(Kind.LEASE_QUERY);
+      case Plain.LEASE_LIST -> of(Kind.LEASE_LIST);
+      case StoreCall.Auth(AuthRequest.Authenticate _) -> of(Kind.LOGIN);
+      case StoreCall.Auth _ -> of(Kind.AUTH);
+      case Plain.LARGE_REQUEST -> null;
+      case StoreCall.Administration _, StoreCall.Route _ -> null;
+    };
+  }
+
+  private static Kind kindOf(Operation operation) {
+    return switch (operation) {
+      case RangeRequest read ->
+          read.countOnly() ? Kind.COUNT : read.range().isSingle() ? Kind.GET : Kind.LIST;
+      case PutRequest _ -> Kind.PUT;
+      case DeleteRequest _ -> Kind.DELETE;
+      case TxnRequest _, Operation.Missing _ -> Kind.TXN;
+    };
+  }
+
+  private static Summary of(Kind kind) {
     return new Summary(kind, NO_KEYS, 1, 0);
   }
 
-  static Summary of(RangeRequest read) {
-    return of(read.countOnly() ? Kind.COUNT : read.range().isSingle() ? Kind.GET : Kind.LIST, read);
-  }
-
-  static Summary of(Kind kind, Operation operation) {
+  private static Summary of(Kind kind, Operation operation) {
     int count =
         operation instanceof TxnRequest txn
             ? Math.max(1, txn.success().size() + txn.failure().size())

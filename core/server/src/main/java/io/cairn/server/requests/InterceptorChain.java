@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.server.requests;
 
+import io.cairn.kernel.lease.LeaseFacade;
 import io.cairn.kernel.request.Callers;
 import io.cairn.kernel.request.StoreFutures;
+import io.cairn.server.requests.StoreCall.Plain;
 import io.cairn.spi.auth.Access;
 import io.cairn.spi.auth.AccessDirectory;
 import io.cairn.spi.auth.AccessView;
@@ -16,8 +18,12 @@ import io.cairn.spi.internal.coordination.Withdrawal;
 import io.cairn.spi.memory.MemoryCharge;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.KeyRange;
+import io.cairn.spi.store.Operation;
+import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.Refusal;
+import io.cairn.spi.store.WatchStream;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -28,10 +34,12 @@ import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Identifies the sender of a request, and consults the interceptors in their order (I5, I7). */
 @ThreadSafe
-record InterceptorChain(List<Link> links, Callers callers, PacedCalls paced) {
+record InterceptorChain(List<Link> links, Callers callers, LeaseFacade leases, PacedCalls paced)
+    implements StoreHook {
   /** One interceptor. Its faults are refusals, because the request has had no effect (I8). */
   record Link(
       AsyncInterceptor interceptor, int order, PluginCalls calls, PluginCalls.Errors errors) {
@@ -60,9 +68,22 @@ record InterceptorChain(List<Link> links, Callers callers, PacedCalls paced) {
   /** This plugin delays requests on purpose. The delay of any other is slowness. */
   private static final String RATE_LIMIT = "rate-limit";
 
-  @SuppressWarnings("ReferenceEquality") // Only Caller.LOCAL stands for the process itself.
-  static boolean isLocal(Caller caller) {
-    return caller == Caller.LOCAL;
+  @Override
+  public <R> CompletionStage<R> around(
+      Caller caller, StoreCall call, Supplier<CompletionStage<R>> next) {
+    Function<Requester, Request> request = presented(caller, call);
+    if (request == null || caller.call() instanceof Withdrawal) {
+      return next.get();
+    }
+    CompletableFuture<Requester> admitted = admit(caller, request);
+    return admitted.state() == Future.State.SUCCESS
+        ? next.get()
+        : StoreFutures.thenWrite(admitted, () -> next.get().toCompletableFuture());
+  }
+
+  @Override
+  public WatchStream watch(Caller caller, WatchStream stream, Runnable wake) {
+    return isLocal(caller) ? stream : new InterceptedWatch(stream, caller, wake, this);
   }
 
   /** Returns the sender once every interceptor has allowed the request. */
@@ -71,22 +92,43 @@ record InterceptorChain(List<Link> links, Callers callers, PacedCalls paced) {
         caller, identity -> consultAll(caller, request.apply(requesterOf(caller, identity))));
   }
 
-  /** Runs {@code action} if the request is allowed. */
-  <R> CompletionStage<R> write(
-      Caller caller, Function<Requester, Request> request, Supplier<CompletionStage<R>> action) {
-    if (caller.call() instanceof Withdrawal) {
-      return action.get();
-    }
-    CompletableFuture<Requester> admitted = admit(caller, request);
-    return admitted.state() == Future.State.SUCCESS
-        ? action.get()
-        : StoreFutures.thenWrite(admitted, () -> action.get().toCompletableFuture());
+  /** Returns what the interceptors see of a call; null if it is not presented to them (I6). */
+  private @Nullable Function<Requester, Request> presented(Caller caller, StoreCall call) {
+    return switch (call) {
+      case StoreCall.Keys(RangeRequest range) -> read(caller, range);
+      case StoreCall.Keys(Operation write) -> sender -> Request.of(sender, write);
+      case StoreCall.StreamedRead(RangeRequest range) -> read(caller, range);
+      case StoreCall.Usage usage -> read(caller, RangeRequest.of(usage.range()));
+      case StoreCall.Compact _ -> sender -> Request.of(sender, Request.Kind.COMPACT);
+      case StoreCall.LeaseGrant(long ttl) -> sender -> Request.ofLeaseGrant(sender, ttl);
+      case StoreCall.LeaseRevoke(long id) ->
+          sender -> Request.ofLeaseRevoke(sender, id, range -> hasKeyIn(caller, id, range));
+      case Plain.LEASE_QUERY, Plain.LEASE_LIST ->
+          isLocal(caller) ? null : sender -> Request.of(sender, Request.Kind.LEASE_QUERY);
+      case Plain.LEASE_RENEWAL, Plain.LARGE_REQUEST -> null;
+      // A route admits its own calls, because its handler needs the sender.
+      case StoreCall.Route _ -> null;
+      case StoreCall.StreamedPart _, StoreCall.Auth _, StoreCall.Administration _ -> null;
+    };
   }
 
-  /** Like {@link #write}, except that the process itself may always read (I6). */
-  <R> CompletionStage<R> read(
-      Caller caller, Function<Requester, Request> request, Supplier<CompletionStage<R>> action) {
-    return isLocal(caller) ? action.get() : write(caller, request, action);
+  private static @Nullable Function<Requester, Request> read(Caller caller, RangeRequest range) {
+    return isLocal(caller) ? null : sender -> Request.of(sender, range);
+  }
+
+  /** Fails with a refusal, so that an outage does not count as a fault of the plugin. */
+  private CompletionStage<Boolean> hasKeyIn(Caller caller, long id, KeyRange range) {
+    return leases
+        .hasKeyIn(id, range, caller)
+        .exceptionally(failure -> {
+          throw Refusal.UNAVAILABLE.because(
+              "the keys of the lease cannot be read: " + StoreFutures.cause(failure).getMessage());
+        });
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Only Caller.LOCAL stands for the process itself.
+  private static boolean isLocal(Caller caller) {
+    return caller == Caller.LOCAL;
   }
 
   /**

@@ -2,7 +2,6 @@
 package io.cairn.server.requests;
 
 import io.cairn.kernel.request.StoreFutures;
-import io.cairn.server.audit.AuditedStore;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.interceptor.Request;
 import io.cairn.spi.route.MountedRoutes;
@@ -29,7 +28,7 @@ final class PluginRoutes implements MountedRoutes {
   private final Supplier<InterceptorChain> chain;
 
   // Written once before transports serve requests, and read by their threads.
-  private volatile @Nullable AuditedStore audit;
+  private volatile @Nullable StoreHook audit;
 
   /** Routes may share a handler, so each gets a wrapper that names it in the audit log. */
   private record Named<Q, R>(String name, Route.Handler<Q, R> handler)
@@ -61,7 +60,7 @@ final class PluginRoutes implements MountedRoutes {
     };
   }
 
-  void audit(AuditedStore log) {
+  void audit(StoreHook log) {
     audit = log;
   }
 
@@ -77,12 +76,12 @@ final class PluginRoutes implements MountedRoutes {
   @Override
   public <Q, R> CompletionStage<R> call(
       Route.Handler<Q, R> handler, Q request, Caller caller, StoreService store) {
-    AuditedStore log = audit;
+    StoreHook log = audit;
     return log == null
         ? admitAndRun(handler, request, caller, store)
-        : log.route(
+        : log.around(
             caller,
-            handler instanceof Named<Q, R> named ? named.name() : calls.name(),
+            new StoreCall.Route(handler instanceof Named<Q, R> named ? named.name() : calls.name()),
             () -> admitAndRun(handler, request, caller, store));
   }
 

@@ -2,7 +2,6 @@
 package io.cairn.server.requests;
 
 import io.cairn.kernel.Kernel;
-import io.cairn.server.audit.AuditedStore;
 import io.cairn.server.plugins.Installed;
 import io.cairn.server.plugins.PluginException;
 import io.cairn.spi.environment.EventLog;
@@ -90,7 +89,7 @@ public final class RequestPlugins {
   }
 
   /** Records all later calls of routes. */
-  public void audit(AuditedStore log) {
+  public void audit(StoreHook log) {
     routes.forEach(each -> each.audit(log));
   }
 
@@ -106,12 +105,13 @@ public final class RequestPlugins {
    * @param stops receives the action that stops each plugin
    */
   public StoreService start(Kernel store, MetricRegistry metrics, Consumer<Runnable> stops) {
-    var started = new InterceptorChain(List.copyOf(interceptors), store.callers(), paced);
+    var started =
+        new InterceptorChain(List.copyOf(interceptors), store.callers(), store.lease(), paced);
     chain = started;
     if (interceptors.isEmpty() && routes.isEmpty()) {
       return store;
     }
-    StoreService served = interceptors.isEmpty() ? store : new InterceptedStore(store, started);
+    StoreService served = interceptors.isEmpty() ? store : HookedStore.of(store, started);
     List<PluginCalls> checks = interceptors.stream().map(InterceptorChain.Link::calls).toList();
     List<PluginCalls> handlers = routes.stream().map(PluginRoutes::calls).toList();
     checks.forEach(each -> stops.accept(each.start(store)));

@@ -16,7 +16,6 @@ import io.cairn.spi.auth.UserRecord;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.store.AuthRequest;
-import io.cairn.spi.store.AuthResult;
 import io.cairn.spi.store.AuthService;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
@@ -25,6 +24,7 @@ import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -55,26 +55,10 @@ final class AuditFloodTest {
                   new Identity(String.valueOf(caller.token()), view.revision())),
           new SystemTime(),
           GatewayServices::textOf);
-  private final AuditedUsers users =
-      new AuditedUsers(
-          new AuthService() {
-            @Override
-            public CompletionStage<AuthResult> execute(Caller caller, AuthRequest request) {
-              return succeeded();
-            }
-
-            @Override
-            public CompletionStage<?> authorizeLargeRequest(Caller caller) {
-              return succeeded();
-            }
-
-            @Override
-            public CompletionStage<AuthResult> authorizeSetting(
-                Caller caller, String setting, String value) {
-              return succeeded();
-            }
-          },
-          recorder);
+  private final AuthService users =
+      AuditedKeysTest.audited(
+              new AuditOptions(Path.of("unused"), 1, 0, List.of(), List.of()), recorder)
+          .auth();
 
   @Test
   void floodsDisplaceNoRecordOfHigherPriority() throws IOException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.apigrpc.GatewayServices;
 import io.cairn.environment.JsonEventLog;
+import io.cairn.server.requests.HookedStore;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.environment.EventLog;
@@ -17,12 +18,14 @@ import io.cairn.spi.store.DeleteRequest;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KvService;
 import io.cairn.spi.store.PutRequest;
+import io.cairn.spi.store.StoreService;
 import io.cairn.spi.store.TxnRequest;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 /** Tests which calls are recorded when auditing is limited to reads of certain keys. */
@@ -31,14 +34,23 @@ final class AuditedKeysTest {
 
   private final ByteArrayOutputStream file = new ByteArrayOutputStream();
 
+  /** Audits a store whose calls all succeed at once, without a result. */
+  static StoreService audited(AuditOptions options, Recorder recorder) {
+    return HookedStore.of(
+        (StoreService) stub(StoreService.class), new AuditHook(options, recorder));
+  }
+
+  private static Object stub(Class<?> service) {
+    return Proxy.newProxyInstance(
+        service.getClassLoader(),
+        new Class<?>[] {service},
+        (_, method, _) ->
+            method.getReturnType() == CompletionStage.class
+                ? CompletableFuture.completedFuture(null)
+                : stub(method.getReturnType()));
+  }
+
   private KvService audited() {
-    // Every call succeeds at once, without a result.
-    KvService store =
-        (KvService)
-            Proxy.newProxyInstance(
-                KvService.class.getClassLoader(),
-                new Class<?>[] {KvService.class},
-                (_, _, _) -> CompletableFuture.completedFuture(null));
     Lane lane =
         new Lane() {
           @Override
@@ -64,15 +76,15 @@ final class AuditedKeysTest {
             return 0;
           }
         };
-    return new AuditedKeys(
-        store,
-        new AuditOptions(Path.of("unused"), 1, 0, List.of(), List.of(Bytes.utf8("/shop/"))),
-        new Recorder(
-            new AuditLog(file, lane, log, 1 << 20),
-            AccessControl.open(),
-            (_, _) -> CompletableFuture.completedFuture(Identity.ANONYMOUS),
-            time,
-            GatewayServices::textOf));
+    return audited(
+            new AuditOptions(Path.of("unused"), 1, 0, List.of(), List.of(Bytes.utf8("/shop/"))),
+            new Recorder(
+                new AuditLog(file, lane, log, 1 << 20),
+                AccessControl.open(),
+                (_, _) -> CompletableFuture.completedFuture(Identity.ANONYMOUS),
+                time,
+                GatewayServices::textOf))
+        .kv();
   }
 
   private static PutRequest put(String key, boolean previous) {
