@@ -85,6 +85,7 @@ final class GrpcTransportTest {
                 .setMemberId(8)
                 .setRevision(9)
                 .setRaftTerm(2)
+                .setLeaderId(6)
                 .build());
     assertThat(response.getPrevKv().getValue().toStringUtf8()).isEqualTo("old");
     assertThat(response.getPrevKv().getLease()).isEqualTo(5);

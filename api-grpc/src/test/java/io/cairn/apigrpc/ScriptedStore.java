@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ScriptedStore implements StoreService {
 
-  public static final ResponseHeader HEADER = new ResponseHeader(7, 8, 9, 2);
+  public static final ResponseHeader HEADER = new ResponseHeader(7, 8, 9, 2, 6);
 
   /** A request as it reached the store. */
   public record Asked(Caller caller, Object request) {}

@@ -101,6 +101,7 @@ final class ServicesTest {
           .setMemberId(8)
           .setRevision(9)
           .setRaftTerm(2)
+          .setLeaderId(6)
           .build();
 
   private static final Member MEMBER =

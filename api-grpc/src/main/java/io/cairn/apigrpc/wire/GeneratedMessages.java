@@ -44,6 +44,7 @@ public final class GeneratedMessages {
         .setMemberId(header.memberId())
         .setRevision(header.revision())
         .setRaftTerm(header.term())
+        .setLeaderId(header.leaderId())
         .build();
   }
 

@@ -26,7 +26,7 @@ import java.util.function.Function;
 public final class Replies {
 
   /** The initial buffer size, which is enough for a header and a few small fields. */
-  private static final int SMALL = 64;
+  private static final int SMALL = 80;
 
   /** The typical size of the tag and length that precede each key-value pair. */
   private static final int PER_SLICE = 4;
@@ -167,6 +167,7 @@ public final class Replies {
   /** Writes the field {@code header}, which is number 1 in every response. */
   static void header(Reply out, ResponseHeader header) {
     long end = out.size();
+    out.varint(0x28, header.leaderId());
     out.varint(0x20, header.term());
     out.varint(0x18, header.revision());
     out.varint(0x10, header.memberId());

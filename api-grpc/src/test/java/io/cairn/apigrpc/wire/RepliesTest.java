@@ -229,6 +229,7 @@ final class RepliesTest {
         .setMemberId(HEADER.memberId())
         .setRevision(HEADER.revision())
         .setRaftTerm(HEADER.term())
+        .setLeaderId(HEADER.leaderId())
         .build();
   }
 

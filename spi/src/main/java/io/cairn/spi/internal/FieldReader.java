@@ -21,7 +21,7 @@ public record FieldReader(Bytes encoded) {
   public ResponseHeader header() {
     FieldReader header = message(1);
     return new ResponseHeader(
-        header.number(1), header.number(2), header.number(3), header.number(4));
+        header.number(1), header.number(2), header.number(3), header.number(4), header.number(5));
   }
 
   public HeaderResult headerOnly() {

@@ -73,9 +73,10 @@ public final class MemberStatus {
     return memberId;
   }
 
-  /** Builds a response header with {@code revision} and the current term. */
+  /** Builds a response header with {@code revision} and the current term and leader. */
   public ResponseHeader header(long revision) {
-    return new ResponseHeader(clusterId, memberId, revision, leadership.term());
+    Leadership current = leadership;
+    return new ResponseHeader(clusterId, memberId, revision, current.term(), current.leader());
   }
 
   /**

@@ -67,7 +67,8 @@ final class ClusterFacadeTest {
 
     assertThat(members.members()).containsExactly(SELF);
     assertThat(members.header())
-        .isEqualTo(new ResponseHeader(KernelWorld.CLUSTER, KernelWorld.MEMBER, 0, 1));
+        .isEqualTo(
+            new ResponseHeader(KernelWorld.CLUSTER, KernelWorld.MEMBER, 0, 1, KernelWorld.MEMBER));
     assertThat(world.done(cluster.list(Caller.LOCAL, false)).members()).containsExactly(SELF);
     assertThat(world.logged)
         .anyMatch(line -> line.startsWith("published local member to cluster through raft"))

@@ -40,7 +40,8 @@ final class KvFacadeTest {
     PutResult put = put("k", "v");
 
     assertThat(put.header())
-        .isEqualTo(new ResponseHeader(KernelWorld.CLUSTER, KernelWorld.MEMBER, 2, 1));
+        .isEqualTo(
+            new ResponseHeader(KernelWorld.CLUSTER, KernelWorld.MEMBER, 2, 1, KernelWorld.MEMBER));
     assertThat(put.prevKv()).isNull();
   }
 

@@ -67,7 +67,8 @@ final class RandomAccessTest {
       long[] term = {1};
       KeySpaceModel store =
           new KeySpaceModel(revision ->
-              new ResponseHeader(KernelWorld.CLUSTER, KernelWorld.MEMBER, revision, term[0]));
+              new ResponseHeader(
+                  KernelWorld.CLUSTER, KernelWorld.MEMBER, revision, term[0], KernelWorld.MEMBER));
       begin(world);
       for (int i = 0; i < cases; i++) {
         if (random.oneIn(12)) {

@@ -44,7 +44,8 @@ final class RandomHistoryTest {
       world.probe(site -> site.equals(ReplicatedState.DECODE_AGAIN) && random.oneIn(4));
       KeySpaceModel model =
           new KeySpaceModel(revision ->
-              new ResponseHeader(KernelWorld.CLUSTER, KernelWorld.MEMBER, revision, term[0]));
+              new ResponseHeader(
+                  KernelWorld.CLUSTER, KernelWorld.MEMBER, revision, term[0], KernelWorld.MEMBER));
       for (int step = 0; step < STEPS; step++) {
         step(world, model, random);
         if (random.oneIn(10)) {

@@ -32,6 +32,7 @@ public final class FeatureGates {
           new Feature("InitialCorruptCheck", ALPHA, false),
           new Feature("LeaseCheckpoint", ALPHA, false),
           new Feature("LeaseCheckpointPersist", ALPHA, false),
+          new Feature("NonBlockingDefrag", BETA, true),
           new Feature("PriorityRequest", ALPHA, false),
           new Feature("SetMemberLocalAddr", ALPHA, false),
           new Feature("StopGRPCServiceOnDefrag", ALPHA, false),

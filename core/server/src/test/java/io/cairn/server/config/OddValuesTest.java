@@ -49,7 +49,7 @@ final class OddValuesTest {
     ServerConfig config =
         resolve(
             "--feature-gates=InitialCorruptCheck=true,LeaseCheckpoint=true",
-            "--feature-gates=CompactHashCheck=1, LeaseCheckpoint = F ,");
+            "--feature-gates=CompactHashCheck=1, LeaseCheckpoint = F ,NonBlockingDefrag=false,");
 
     assertThat(config.get(FeatureGates.INITIAL_CORRUPT_CHECK)).isTrue();
     assertThat(config.get(FeatureGates.COMPACT_HASH_CHECK)).isTrue();
