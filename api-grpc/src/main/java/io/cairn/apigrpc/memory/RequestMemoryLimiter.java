@@ -2,9 +2,8 @@
 package io.cairn.apigrpc.memory;
 
 import io.cairn.spi.environment.ThreadSafe;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A large request needs a reservation, called a {@link Place}. The reservation is granted from
  * the budget, or waits in a queue. While the reservation is queued, {@code RequestReader} keeps the
  * client from sending the rest of the request. So the requests of any number of clients never
- * exceed the budget. If {@link #WAITING_MAX} requests are queued already, further ones are refused.
- * Small requests need no reservation and never wait.
+ * exceed the budget. If {@link Budget#WAITING_MAX} requests are queued already, further ones are
+ * refused. Small requests need no reservation and never wait.
  *
  * <p>The queue is served in order. A request that is larger than the budget is admitted when no
  * other request holds a reservation.
@@ -26,17 +25,9 @@ public final class RequestMemoryLimiter {
   /** The size up to which requests need no reservation. */
   public static final int SMALL_BYTES = 64 * 1024;
 
-  /**
-   * The maximum number of queued requests. Each queued request holds one flow-control window of
-   * data off-heap.
-   */
-  static final int WAITING_MAX = 1024;
-
   private final long capacity;
   private final long stalledMillis;
-  // Guarded by this.
-  private final ArrayDeque<Place> waiting = new ArrayDeque<>();
-  private long used;
+  private final Budget budget = new Budget(this::fits, Budget.WAITING_MAX);
 
   /**
    * Creates a limiter with a budget of {@code capacity} bytes.
@@ -57,23 +48,18 @@ public final class RequestMemoryLimiter {
   }
 
   /** The memory reservation of one request, which is either granted or queued. */
-  public final class Place {
-    private final long bytes;
-    private final Runnable whenTaken;
-    // Guarded by the limiter.
-    private boolean taken;
-    private boolean ended;
+  public static final class Place {
+    private final Budget.Share share;
+    private final CompletableFuture<Void> granted;
 
-    private Place(long bytes, Runnable whenTaken) {
-      this.bytes = bytes;
-      this.whenTaken = whenTaken;
+    private Place(Budget.Share share, long bytes) {
+      this.share = share;
+      this.granted = share.await(bytes);
     }
 
     /** Whether the reservation has been granted. */
     public boolean isTaken() {
-      synchronized (RequestMemoryLimiter.this) {
-        return taken;
-      }
+      return granted.state() == Future.State.SUCCESS;
     }
 
     /**
@@ -81,22 +67,7 @@ public final class RequestMemoryLimiter {
      * this method, any number of times.
      */
     public void giveBack() {
-      List<Place> next;
-      synchronized (RequestMemoryLimiter.this) {
-        if (ended) {
-          return;
-        }
-        ended = true;
-        if (taken) {
-          used -= bytes;
-        } else {
-          waiting.remove(this);
-        }
-        next = nextTaken();
-      }
-      for (Place place : next) {
-        place.whenTaken.run();
-      }
+      share.end();
     }
   }
 
@@ -106,43 +77,22 @@ public final class RequestMemoryLimiter {
    *
    * @param whenTaken runs on any thread, and only if the reservation was not granted at once
    */
-  public synchronized @Nullable Place enter(long bytes, Runnable whenTaken) {
-    Place place = new Place(bytes, whenTaken);
-    if (waiting.isEmpty() && fits(place)) {
-      take(place);
-    } else if (waiting.size() == WAITING_MAX) {
-      return null;
-    } else {
-      waiting.add(place);
+  public @Nullable Place enter(long bytes, Runnable whenTaken) {
+    synchronized (budget) {
+      Place place = new Place(budget.newShare(), bytes);
+      if (!place.granted.isDone()) {
+        var _ = place.granted.thenRun(whenTaken);
+      }
+      return place.granted.isCompletedExceptionally() ? null : place;
     }
-    return place;
   }
 
   /** Whether any request is waiting for memory. */
-  public synchronized boolean isAwaited() {
-    return !waiting.isEmpty();
+  public boolean isAwaited() {
+    return budget.isAwaited();
   }
 
-  private boolean fits(Place place) {
-    return used == 0 || used + place.bytes <= capacity;
-  }
-
-  private void take(Place place) {
-    place.taken = true;
-    used += place.bytes;
-  }
-
-  /** Dequeues and returns the reservations that can be granted now. */
-  private List<Place> nextTaken() {
-    List<Place> next = List.of();
-    for (Place first = waiting.peek(); first != null && fits(first); first = waiting.peek()) {
-      waiting.remove();
-      take(first);
-      if (next.isEmpty()) {
-        next = new ArrayList<>();
-      }
-      next.add(first);
-    }
-    return next;
+  private boolean fits(long bytes) {
+    return budget.used() == 0 || budget.used() + bytes <= capacity;
   }
 }

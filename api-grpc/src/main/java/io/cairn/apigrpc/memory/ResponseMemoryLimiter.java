@@ -1,15 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc.memory;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.LongRangeResult;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import io.netty.util.concurrent.EventExecutor;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
@@ -51,8 +49,6 @@ public final class ResponseMemoryLimiter {
   /** Responses of up to this size do not count against the memory budget. */
   public static final int SMALL_BYTES = 64 * 1024;
 
-  static final int WAITING_MAX = 1024;
-
   /**
    * A response may be this many times as large as the budget, provided that no other response is in
    * flight.
@@ -67,10 +63,9 @@ public final class ResponseMemoryLimiter {
   private final long capacity;
   private final long stalledMillis;
   private final StreamingSlots streamingSlots;
-  // Guarded by this.
-  private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
-  private long used;
-  private long returns;
+  private final Budget budget = new Budget(this::fits, Budget.WAITING_MAX);
+
+  @GuardedBy("budget")
   private long shortages;
 
   /**
@@ -87,42 +82,16 @@ public final class ResponseMemoryLimiter {
     this.streamingSlots = new StreamingSlots(Math.clamp(atOnce, 1, SLOTS_MAX), stalledMillis);
   }
 
-  /** A call that is waiting for memory. */
-  private static final class Waiting {
-    private final Account account;
-    private final long bytes;
-
-    /** Whether the wait timeout restarts whenever another call releases memory. */
-    private final boolean patient;
-
-    private final CompletableFuture<Void> outcome = new CompletableFuture<>();
-    private @Nullable Future<?> timeout;
-    private long returnsSeen;
-
-    private Waiting(Account account, long bytes, boolean patient) {
-      this.account = account;
-      this.bytes = bytes;
-      this.patient = patient;
-    }
-
-    private void stopWaiting() {
-      Future<?> timer = timeout;
-      if (timer != null) {
-        timer.cancel(false);
-      }
-    }
-  }
-
   /** The memory reservation for one call's response. */
   public final class Account implements AnswerRoom {
     private final EventExecutor loop;
-    // Guarded by the limiter.
-    private long taken;
+    private final Budget.Share share = budget.newShare();
 
-    /** The bytes that were granted after a wait and have not been used yet. */
-    private long spare;
+    /** The bytes that the call uses. After a wait, its share can be larger. */
+    @GuardedBy("budget")
+    private long inUse;
 
-    private boolean ended;
+    @GuardedBy("budget")
     private StreamingSlots.@Nullable Slot slot;
 
     private Account(EventExecutor loop) {
@@ -131,45 +100,45 @@ public final class ResponseMemoryLimiter {
 
     @Override
     public boolean take(long bytes) {
-      synchronized (ResponseMemoryLimiter.this) {
-        boolean alone = used == taken;
+      synchronized (budget) {
         // The store may still be executing a write after its call has ended. Refuse memory to such
         // a write, or it could read data without any memory limit.
-        if (ended) {
+        if (share.isEnded()) {
           return false;
         }
-        if (used + bytes > (alone ? SOLE_RESPONSE_FACTOR * capacity : capacity)) {
+        if (budget.used() + bytes > limit(budget.used() == share.held())) {
           shortages++;
           return false;
         }
-        add(bytes);
+        inUse += bytes;
+        share.add(bytes);
         return true;
       }
     }
 
     @Override
     public boolean takeInLine(long bytes) {
-      synchronized (ResponseMemoryLimiter.this) {
-        long missing = bytes - spare;
-        if (missing > 0 && !ended && (!waiting.isEmpty() || used + missing > capacity)) {
+      synchronized (budget) {
+        long missing = inUse + bytes - share.held();
+        if (missing > 0
+            && !share.isEnded()
+            && (budget.isAwaited() || budget.used() + missing > capacity)) {
           shortages++;
           return false;
         }
-        spare = Math.max(0, -missing);
-        add(Math.max(0, missing));
+        inUse += bytes;
+        share.add(Math.max(0, missing));
         return true;
       }
     }
 
     @Override
     public void giveBack(long bytes) {
-      List<Waiting> granted;
-      synchronized (ResponseMemoryLimiter.this) {
-        add(-Math.min(bytes + spare, taken));
-        spare = 0;
-        granted = nextGranted();
+      synchronized (budget) {
+        inUse = Math.max(0, Math.min(inUse, share.held()) - bytes);
+        share.add(inUse - share.held());
       }
-      grant(granted);
+      budget.serve();
     }
 
     @Override
@@ -177,27 +146,19 @@ public final class ResponseMemoryLimiter {
       giveBackAll();
       // Ask for twice the minimum, because a retry with only slightly more memory would usually run
       // out again.
-      long wanted = Math.min(2 * bytesMin, SOLE_RESPONSE_FACTOR * capacity);
-      Waiting line = new Waiting(this, wanted, true);
-      synchronized (ResponseMemoryLimiter.this) {
-        if (bytesMin > SOLE_RESPONSE_FACTOR * capacity) {
-          line.outcome.completeExceptionally(exhausted());
-        } else {
-          enter(line);
-        }
-      }
-      return line.outcome;
+      return bytesMin > limit(true)
+          ? CompletableFuture.failedFuture(Budget.exhausted())
+          : enter(Math.min(2 * bytesMin, limit(true)), true);
     }
 
     @Override
     public CompletionStage<Void> awaitTurn() {
       giveBackAll();
-      StreamingSlots.Slot mine;
-      synchronized (ResponseMemoryLimiter.this) {
-        if (ended) {
+      StreamingSlots.Slot mine = streamingSlots.open(loop);
+      synchronized (budget) {
+        if (share.isEnded()) {
           return CompletableFuture.failedStage(new StoreException(new Reason.CallCanceled()));
         }
-        mine = streamingSlots.open(loop);
         slot = mine;
       }
       return mine.await();
@@ -207,7 +168,7 @@ public final class ResponseMemoryLimiter {
      * Returns the streaming slot that this call has requested, or null if it has not requested one.
      */
     public StreamingSlots.@Nullable Slot slot() {
-      synchronized (ResponseMemoryLimiter.this) {
+      synchronized (budget) {
         return slot;
       }
     }
@@ -218,80 +179,63 @@ public final class ResponseMemoryLimiter {
      * granted at once. Otherwise two calls could deadlock, each waiting for the other's memory.
      */
     public CompletableFuture<Void> claim(long bytes) {
-      Waiting claim;
       giveBack(0); // Releases the unused part of an earlier grant.
-      synchronized (ResponseMemoryLimiter.this) {
-        long missing = Math.max(0, bytes - taken);
-        claim = new Waiting(this, missing, false);
-        if (taken > 0) {
-          add(missing);
-          claim.outcome.complete(null);
-        } else if (missing > SOLE_RESPONSE_FACTOR * capacity) {
-          claim.outcome.completeExceptionally(exhausted());
-        } else {
-          enter(claim);
+      synchronized (budget) {
+        inUse = Math.max(inUse, bytes);
+        if (share.held() > 0) {
+          share.add(inUse - share.held());
+          return CompletableFuture.completedFuture(null);
         }
+        return bytes > limit(true)
+            ? CompletableFuture.failedFuture(Budget.exhausted())
+            : enter(bytes, false);
       }
-      return claim.outcome;
     }
 
-    /** Grants the reservation of {@code next}, or queues it. */
-    private void enter(Waiting next) {
-      if (ended) {
-        next.outcome.completeExceptionally(new StoreException(new Reason.CallCanceled()));
-      } else if (waiting.isEmpty() && fits(next.bytes)) {
-        give(next);
-        next.outcome.complete(null);
-      } else if (waiting.size() == WAITING_MAX) {
-        shortages++;
-        next.outcome.completeExceptionally(exhausted());
-      } else {
-        shortages++;
-        next.returnsSeen = returns;
-        next.timeout = loop.schedule(() -> timedOut(next), WAIT_SECONDS, TimeUnit.SECONDS);
-        waiting.add(next);
+    /**
+     * Waits for memory until the timeout.
+     *
+     * @param isPatient whether the timeout restarts if other calls have released memory meanwhile
+     */
+    private CompletableFuture<Void> enter(long bytes, boolean isPatient) {
+      synchronized (budget) {
+        CompletableFuture<Void> granted = share.await(bytes);
+        if (granted.state() != Future.State.SUCCESS && !share.isEnded()) {
+          shortages++;
+        }
+        refuseLater(granted, isPatient);
+        return granted;
       }
+    }
+
+    private void refuseLater(CompletableFuture<Void> granted, boolean isPatient) {
+      if (granted.isDone()) {
+        return;
+      }
+      long releases = budget.releases();
+      Runnable timedOut =
+          () -> {
+            if (isPatient && budget.releases() != releases) {
+              refuseLater(granted, true);
+            } else {
+              budget.refuse(granted);
+            }
+          };
+      Future<?> timer = loop.schedule(timedOut, WAIT_SECONDS, TimeUnit.SECONDS);
+      var _ = granted.whenComplete((_, _) -> timer.cancel(false));
     }
 
     /** Whether this call has reserved no memory. */
     public boolean isEmpty() {
-      synchronized (ResponseMemoryLimiter.this) {
-        return taken == 0;
-      }
+      return share.held() == 0;
     }
 
     /** Releases the reservation, because the call and its response have ended. */
     public void end() {
-      List<Waiting> own = new ArrayList<>();
-      List<Waiting> granted;
-      StreamingSlots.Slot mine;
-      synchronized (ResponseMemoryLimiter.this) {
-        add(-taken);
-        ended = true;
-        waiting.removeIf(other -> isMine(other) && own.add(other));
-        granted = nextGranted();
-        mine = slot;
-      }
-      for (Waiting gone : own) {
-        gone.stopWaiting();
-        gone.outcome.completeExceptionally(new StoreException(new Reason.CallCanceled()));
-      }
-      grant(granted);
+      share.end();
+      StreamingSlots.Slot mine = slot();
       if (mine != null) {
         mine.end();
-      }
-    }
-
-    @SuppressWarnings("ReferenceEquality") // Accounts are compared by identity.
-    private boolean isMine(Waiting other) {
-      return other.account == this;
-    }
-
-    private void add(long bytes) {
-      if (!ended) {
-        taken += bytes;
-        used += bytes;
-        returns += bytes < 0 ? 1 : 0;
       }
     }
   }
@@ -310,68 +254,22 @@ public final class ResponseMemoryLimiter {
   }
 
   /** How many reservations could not be granted at once. */
-  public synchronized long shortages() {
-    return shortages;
+  public long shortages() {
+    synchronized (budget) {
+      return shortages;
+    }
   }
 
   /** Whether any call is waiting for memory. */
-  public synchronized boolean isAwaited() {
-    return !waiting.isEmpty();
+  public boolean isAwaited() {
+    return budget.isAwaited();
   }
 
   private boolean fits(long bytes) {
-    return used + Math.max(1, bytes) <= (used == 0 ? SOLE_RESPONSE_FACTOR * capacity : capacity);
+    return budget.used() + Math.max(1, bytes) <= limit(budget.used() == 0);
   }
 
-  private static void give(Waiting next) {
-    next.account.add(next.bytes);
-    next.account.spare = next.patient ? next.bytes : 0;
-  }
-
-  /** Dequeues and returns the calls whose reservations can be granted now. */
-  private List<Waiting> nextGranted() {
-    List<Waiting> granted = List.of();
-    for (Waiting next = waiting.peek(); next != null && fits(next.bytes); next = waiting.peek()) {
-      waiting.remove();
-      give(next);
-      if (granted.isEmpty()) {
-        granted = new ArrayList<>();
-      }
-      granted.add(next);
-    }
-    return granted;
-  }
-
-  private static void grant(List<Waiting> granted) {
-    for (Waiting claim : granted) {
-      claim.stopWaiting();
-      claim.outcome.complete(null);
-    }
-  }
-
-  /**
-   * Handles the timeout of a queued call. The timeout restarts if the call is allowed to keep
-   * waiting and other calls have released memory. Otherwise the call fails.
-   */
-  private void timedOut(Waiting line) {
-    List<Waiting> granted;
-    synchronized (this) {
-      if (line.patient && line.returnsSeen != returns && waiting.contains(line)) {
-        line.returnsSeen = returns;
-        line.timeout =
-            line.account.loop.schedule(() -> timedOut(line), WAIT_SECONDS, TimeUnit.SECONDS);
-        return;
-      }
-      if (!waiting.remove(line)) {
-        return;
-      }
-      granted = nextGranted();
-    }
-    line.outcome.completeExceptionally(exhausted());
-    grant(granted);
-  }
-
-  static StoreException exhausted() {
-    return new StoreException(new Reason.ResponsesExhausted());
+  private long limit(boolean isAlone) {
+    return isAlone ? SOLE_RESPONSE_FACTOR * capacity : capacity;
   }
 }

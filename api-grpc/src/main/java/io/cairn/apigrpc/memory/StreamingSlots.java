@@ -1,18 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc.memory;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.cairn.spi.environment.ThreadSafe;
-import io.cairn.spi.store.Reason;
-import io.cairn.spi.store.StoreException;
 import io.netty.util.concurrent.EventExecutor;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds the number of responses that are sent in parts; further calls wait in a queue.
@@ -24,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 public final class StreamingSlots {
 
-  static final int WAITING_MAX = 1024;
-
   private final int atOnce;
 
   /**
@@ -34,10 +30,15 @@ public final class StreamingSlots {
    */
   private final long stalledMillis;
 
-  // Guarded by this.
-  private final Set<Slot> taken = new LinkedHashSet<>();
-  private final ArrayDeque<Slot> waiting = new ArrayDeque<>();
-  private boolean watched;
+  private final Budget budget = new Budget(this::fits, Budget.WAITING_MAX);
+
+  /** The slots whose calls have begun to send, and the actions that end those calls. */
+  @GuardedBy("budget")
+  private final Map<Slot, Runnable> sending = new LinkedHashMap<>();
+
+  /** The sending slots whose clients have read nothing since the last check. */
+  @GuardedBy("budget")
+  private final Set<Slot> idle = new HashSet<>();
 
   StreamingSlots(int atOnce, long stalledMillis) {
     this.atOnce = atOnce;
@@ -47,12 +48,7 @@ public final class StreamingSlots {
   /** A permit that allows one call to send its response in parts. */
   public final class Slot {
     private final EventExecutor loop;
-    private final CompletableFuture<Void> begin = new CompletableFuture<>();
-    // Guarded by the enclosing StreamingSlots.
-    private @Nullable Runnable cut;
-    private long parts;
-    private long partsSeen = -1;
-    private boolean ended;
+    private final Budget.Share share = budget.newShare();
 
     private Slot(EventExecutor loop) {
       this.loop = loop;
@@ -63,20 +59,9 @@ public final class StreamingSlots {
      * queue is full or the call ends first.
      */
     CompletableFuture<Void> await() {
-      synchronized (StreamingSlots.this) {
-        if (ended) {
-          begin.completeExceptionally(new StoreException(new Reason.CallCanceled()));
-        } else if (taken.size() < atOnce) {
-          taken.add(this);
-          begin.complete(null);
-        } else if (waiting.size() == WAITING_MAX) {
-          begin.completeExceptionally(ResponseMemoryLimiter.exhausted());
-        } else {
-          waiting.add(this);
-          watch(this);
-        }
-      }
-      return begin;
+      CompletableFuture<Void> granted = share.await(1);
+      budget.checkWhileAwaited(loop, stalledMillis, StreamingSlots.this::cutOffStalled);
+      return granted;
     }
 
     /**
@@ -86,32 +71,26 @@ public final class StreamingSlots {
      * @param cutOff ends the call; runs on any event loop
      */
     public void sending(Runnable cutOff) {
-      synchronized (StreamingSlots.this) {
-        cut = cutOff;
+      synchronized (budget) {
+        if (!share.isEnded()) {
+          sending.put(this, cutOff);
+        }
       }
     }
 
     /** Called when the client has read another part of the response. */
     public void progressed() {
-      synchronized (StreamingSlots.this) {
-        parts++;
+      synchronized (budget) {
+        idle.remove(this);
       }
     }
 
     /** Called when the call has ended. */
     void end() {
-      Slot next;
-      synchronized (StreamingSlots.this) {
-        ended = true;
-        next = taken.remove(this) ? waiting.poll() : null;
-        if (next != null) {
-          taken.add(next);
-        }
-        waiting.remove(this);
-      }
-      begin.completeExceptionally(new StoreException(new Reason.CallCanceled()));
-      if (next != null) {
-        next.begin.complete(null);
+      share.end();
+      synchronized (budget) {
+        sending.remove(this);
+        idle.remove(this);
       }
     }
   }
@@ -124,33 +103,18 @@ public final class StreamingSlots {
     return new Slot(loop);
   }
 
-  /**
-   * Schedules a check for stalled clients. The check runs on the event loop of {@code waits}, a
-   * slot that has not been granted yet.
-   */
-  private void watch(Slot waits) {
-    if (!watched) {
-      watched = true;
-      var _ = waits.loop.schedule(this::cutOffStalled, stalledMillis, TimeUnit.MILLISECONDS);
-    }
+  private boolean fits(long slots) {
+    return budget.used() + slots <= atOnce;
   }
 
   private void cutOffStalled() {
     List<Runnable> cuts = new ArrayList<>();
-    synchronized (this) {
-      watched = false;
-      Slot waits = waiting.peek();
-      if (waits == null) {
-        return;
-      }
-      for (Slot slot : taken) {
-        Runnable cut = slot.cut;
-        if (cut != null && slot.parts == slot.partsSeen) {
-          cuts.add(cut);
+    synchronized (budget) {
+      for (Map.Entry<Slot, Runnable> each : sending.entrySet()) {
+        if (!idle.add(each.getKey())) {
+          cuts.add(each.getValue());
         }
-        slot.partsSeen = cut == null ? -1 : slot.parts;
       }
-      watch(waits);
     }
     cuts.forEach(Runnable::run);
   }

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apigrpc.memory;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Ticker;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedSet;
+import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -62,15 +62,20 @@ public final class WatchMemoryLimiter {
    */
   private final AtomicLong pieceBytes = new AtomicLong();
 
-  // Guarded by this.
+  /** The events. The queue needs no bound, because a stream waits for one message at a time. */
+  private final Budget budget = new Budget(bytes -> makeRoom(List.of(), bytes), Integer.MAX_VALUE);
+
+  /** The arrays of the held events, each counted once. */
+  private final Budget.Share arrays = budget.newShare();
+
+  @GuardedBy("budget")
   private final IdentityHashMap<byte[], Integer> holders = new IdentityHashMap<>();
 
   /** The events that are held in memory, oldest first. */
-  private final SequencedSet<Events> held = new LinkedHashSet<>();
+  @GuardedBy("budget")
+  private final SequencedMap<Events, Held> held = new LinkedHashMap<>();
 
-  private final ArrayDeque<Events> waiting = new ArrayDeque<>();
-  private long eventBytes;
-  private boolean checkScheduled;
+  private record Held(List<Bytes> runs, long sinceNanos) {}
 
   /** Creates a limiter with a budget of {@code capacity} bytes. */
   public WatchMemoryLimiter(long capacity, Ticker ticker) {
@@ -99,8 +104,8 @@ public final class WatchMemoryLimiter {
   }
 
   /** The total size of the events that are in memory or are being read again. */
-  synchronized long eventBytes() {
-    return eventBytes;
+  long eventBytes() {
+    return budget.used();
   }
 
   /** The events of a watch message that is too large for a single write. */
@@ -108,11 +113,9 @@ public final class WatchMemoryLimiter {
     private final EventExecutor loop;
     private final long bytes;
     private final Runnable readAgain;
-    // Guarded by the limiter.
-    private @Nullable List<Bytes> runs;
-    private long reserved;
-    private long since;
-    private boolean released;
+
+    /** The memory for events that are being read again. */
+    private final Budget.Share reserved = budget.newShare();
 
     private Events(EventExecutor loop, List<Bytes> runs, Runnable readAgain) {
       this.loop = loop;
@@ -125,9 +128,10 @@ public final class WatchMemoryLimiter {
      * again.
      */
     public @Nullable List<Bytes> runs() {
-      synchronized (WatchMemoryLimiter.this) {
+      synchronized (budget) {
+        Held kept = held.get(this);
         // A message without events, such as a progress notification, cannot be read again.
-        return bytes == 0 ? List.of() : runs;
+        return bytes == 0 ? List.of() : kept == null ? null : kept.runs;
       }
     }
 
@@ -136,71 +140,46 @@ public final class WatchMemoryLimiter {
      * starts rereading the events from the store.
      */
     public void await() {
-      List<Events> granted;
-      synchronized (WatchMemoryLimiter.this) {
-        waiting.add(this);
-        granted = nextGranted();
-      }
-      granted.forEach(Events::grant);
+      var _ = reserved.await(bytes).thenRun(() -> loop.execute(readAgain));
+      budget.checkWhileAwaited(loop, HOLD_MILLIS, budget::serve);
     }
 
     /** Puts the events back into memory after they have been reread from the store. */
     public void restore(List<Bytes> again) {
-      synchronized (WatchMemoryLimiter.this) {
-        if (!released) {
-          giveBackReserved();
-          keep(again);
+      synchronized (budget) {
+        if (!reserved.isEnded()) {
+          reserved.add(-reserved.held());
+          keep(this, again);
         }
       }
     }
 
     /** Releases the events, which are not needed any more. */
     public void release() {
-      List<Events> granted;
-      synchronized (WatchMemoryLimiter.this) {
-        if (released) {
-          return;
-        }
-        released = true;
-        giveBackReserved();
-        drop();
-        waiting.remove(this);
-        granted = nextGranted();
+      reserved.end();
+      synchronized (budget) {
+        drop(this);
       }
-      granted.forEach(Events::grant);
+      budget.serve();
     }
+  }
 
-    private void grant() {
-      loop.execute(readAgain);
-    }
-
-    private void giveBackReserved() {
-      eventBytes -= reserved;
-      reserved = 0;
-    }
-
-    private void keep(List<Bytes> kept) {
-      runs = kept;
-      since = ticker.nanoTime();
-      held.add(this);
-      for (Bytes run : kept) {
-        if (holders.merge(run.array(), 1, Integer::sum) == 1) {
-          eventBytes += run.array().length;
-        }
+  @GuardedBy("budget")
+  private void keep(Events events, List<Bytes> runs) {
+    held.put(events, new Held(runs, ticker.nanoTime()));
+    for (Bytes run : runs) {
+      if (holders.merge(run.array(), 1, Integer::sum) == 1) {
+        arrays.add(run.array().length);
       }
     }
+  }
 
-    private void drop() {
-      List<Bytes> dropped = runs;
-      if (dropped == null) {
-        return;
-      }
-      runs = null;
-      held.remove(this);
-      for (Bytes run : dropped) {
-        if (holders.merge(run.array(), -1, WatchMemoryLimiter::remaining) == null) {
-          eventBytes -= run.array().length;
-        }
+  @GuardedBy("budget")
+  private void drop(Events events) {
+    Held dropped = held.remove(events);
+    for (Bytes run : dropped == null ? List.<Bytes>of() : dropped.runs) {
+      if (holders.merge(run.array(), -1, WatchMemoryLimiter::remaining) == null) {
+        arrays.add(-run.array().length);
       }
     }
   }
@@ -217,9 +196,9 @@ public final class WatchMemoryLimiter {
    */
   public Events hold(EventExecutor loop, List<Bytes> runs, Runnable readAgain) {
     Events events = new Events(loop, runs, readAgain);
-    synchronized (this) {
+    synchronized (budget) {
       if (makeRoom(runs, 0)) {
-        events.keep(runs);
+        keep(events, runs);
       }
     }
     return events;
@@ -230,18 +209,22 @@ public final class WatchMemoryLimiter {
    * older events. Returns false if that is not possible yet.
    */
   private boolean makeRoom(List<Bytes> runs, long more) {
-    while (eventBytes > 0 && eventBytes + more + missing(runs) > eventBytesMax) {
-      if (held.isEmpty()
-          || ticker.nanoTime() - held.getFirst().since
-              < TimeUnit.MILLISECONDS.toNanos(HOLD_MILLIS)) {
-        return false;
+    synchronized (budget) {
+      while (budget.used() > 0 && budget.used() + more + missing(runs) > eventBytesMax) {
+        Map.Entry<Events, Held> oldest = held.firstEntry();
+        if (oldest == null
+            || ticker.nanoTime() - oldest.getValue().sinceNanos
+                < TimeUnit.MILLISECONDS.toNanos(HOLD_MILLIS)) {
+          return false;
+        }
+        drop(oldest.getKey());
       }
-      held.getFirst().drop();
+      return true;
     }
-    return true;
   }
 
   /** Returns the additional memory needed to hold the events in {@code runs}. */
+  @GuardedBy("budget")
   private long missing(List<Bytes> runs) {
     long bytes = 0;
     Set<byte[]> counted = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -251,37 +234,6 @@ public final class WatchMemoryLimiter {
       }
     }
     return bytes;
-  }
-
-  /**
-   * Dequeues the waiting streams that can be given memory now. Older events are dropped if
-   * necessary.
-   */
-  private List<Events> nextGranted() {
-    List<Events> granted = new ArrayList<>();
-    for (Events next = waiting.peek();
-        next != null && makeRoom(List.of(), next.bytes);
-        next = waiting.peek()) {
-      waiting.remove();
-      next.reserved = next.bytes;
-      eventBytes += next.bytes;
-      granted.add(next);
-    }
-    Events first = waiting.peek();
-    if (first != null && !checkScheduled) {
-      checkScheduled = true;
-      var _ = first.loop.schedule(this::check, HOLD_MILLIS, TimeUnit.MILLISECONDS);
-    }
-    return granted;
-  }
-
-  private void check() {
-    List<Events> granted;
-    synchronized (this) {
-      checkScheduled = false;
-      granted = nextGranted();
-    }
-    granted.forEach(Events::grant);
   }
 
   public static long sizeOf(List<Bytes> runs) {

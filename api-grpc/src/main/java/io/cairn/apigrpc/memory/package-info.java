@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Limits the memory used by in-flight requests, responses and watch events. This package does not
- * depend on connections or API methods. Start reading at {@link
- * io.cairn.apigrpc.memory.ResponseMemoryLimiter}.
+ * depend on connections or API methods. Start reading at {@code Budget}; the other classes are
+ * policies for one.
  */
 @NullMarked
 package io.cairn.apigrpc.memory;

@@ -74,7 +74,7 @@ final class RequestMemoryLimiterTest {
   void lineHasAnEnd() {
     RequestMemoryLimiter.Place first = enter("first", 100);
     List<RequestMemoryLimiter.Place> waiting = new ArrayList<>();
-    for (int i = 0; i < RequestMemoryLimiter.WAITING_MAX; i++) {
+    for (int i = 0; i < Budget.WAITING_MAX; i++) {
       waiting.add(enter("waiting", 1));
     }
 

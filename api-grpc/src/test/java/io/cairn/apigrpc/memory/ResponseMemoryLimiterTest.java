@@ -222,7 +222,7 @@ final class ResponseMemoryLimiterTest {
   @Test
   void requestsBeyondQueueAreRefusedAtOnce() {
     claiming("first", 100);
-    for (int i = 0; i < ResponseMemoryLimiter.WAITING_MAX; i++) {
+    for (int i = 0; i < Budget.WAITING_MAX; i++) {
       claiming("other", 1);
     }
     assertThat(heard).containsExactly("first granted");

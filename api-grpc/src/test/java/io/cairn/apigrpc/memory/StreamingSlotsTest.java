@@ -136,7 +136,7 @@ final class StreamingSlotsTest {
 
   @Test
   void callsBeyondQueueAreRefused() {
-    for (int i = 0; i < 2 + StreamingSlots.WAITING_MAX; i++) {
+    for (int i = 0; i < 2 + Budget.WAITING_MAX; i++) {
       waiting("one");
     }
 
