@@ -12,6 +12,7 @@ import io.cairn.environment.ThreadLanes;
 import io.cairn.kernel.directory.Repairs;
 import io.cairn.server.config.RepairOptions;
 import io.cairn.server.config.ServerConfig;
+import io.cairn.server.metrics.PluginMetrics;
 import io.cairn.server.process.MemoryOptions;
 import io.cairn.server.process.MemoryPlan;
 import io.cairn.server.tracing.OpenTelemetryTracer;
@@ -67,12 +68,14 @@ interface ServerModule {
 
   @Provides
   @Singleton
-  static MetricRegistry metrics(EventLog log) {
-    return new MetricRegistry((source, why) ->
-        log.warn(
-            "an invalid metric is not published; report this to the author of its plugin",
-            EventLog.field("part", source.getClass().getName()),
-            EventLog.field("error", why)));
+  static MetricRegistry metrics(EventLog log, PluginMetrics plugins) {
+    return new MetricRegistry(
+        (source, why) ->
+            log.warn(
+                "an invalid metric is not published; report this to the author of its plugin",
+                EventLog.field("part", source.getClass().getName()),
+                EventLog.field("error", why)),
+        plugins::confine);
   }
 
   @Provides

@@ -32,19 +32,20 @@ final class EngineMetricSourceTest {
   @Test
   void engineCannotDisplaceAMetricOfTheServerAndTheWarningNamesItsPlugin(@TempDir Path scratch)
       throws Exception {
-    Backend backend = new Backend();
-    Distribution distribution =
-        () -> Set.of(backend, new RaftPlugin(), new GrpcNetworkPlugin(), new GrpcPlugin());
+    Backend backend = new Backend(() -> {});
     Path log = scratch.resolve("log");
 
     try (var _ =
         EmbeddedServer.start(
-            distribution, "--data-dir=" + scratch.resolve("member"), "--log-outputs=" + log)) {
+            with(backend), "--data-dir=" + scratch.resolve("member"), "--log-outputs=" + log)) {
       assertThat(backend.scrape())
           .contains("gauge etcd_server_has_leader", "counter mine_total")
           .doesNotContain("counter etcd_server_has_leader");
     }
 
+    assertThat(backend.duringTheStart.join())
+        .contains("counter mine_total")
+        .doesNotContain("counter etcd_server_has_leader", "gauge etcd_server_has_leader");
     assertThat(backend.scrape()).doesNotContain("counter mine_total");
     assertThat(Files.readAllLines(log))
         .filteredOn(line -> line.contains("an invalid metric"))
@@ -53,8 +54,33 @@ final class EngineMetricSourceTest {
         .contains("the plugin 'mine'", "'etcd_server_has_leader'");
   }
 
+  @Test
+  void engineThatBlocksStallsNeitherTheStartNorAScrape(@TempDir Path scratch) throws Exception {
+    CompletableFuture<Void> release = new CompletableFuture<>();
+    Backend backend = new Backend(release::join);
+
+    try (var _ = EmbeddedServer.start(with(backend), "--data-dir=" + scratch.resolve("member"))) {
+      assertThat(backend.scrape())
+          .contains("gauge etcd_server_has_leader")
+          .doesNotContain("counter mine_total")
+          .anyMatch(line -> line.contains("has not returned"));
+    } finally {
+      release.complete(null);
+    }
+  }
+
+  private static Distribution with(Backend backend) {
+    return () -> Set.of(backend, new RaftPlugin(), new GrpcNetworkPlugin(), new GrpcPlugin());
+  }
+
   private static final class Backend implements StorageBackend {
+    private final Runnable afterCollecting;
     private final CompletableFuture<MetricRegistry> registry = new CompletableFuture<>();
+    private final CompletableFuture<List<String>> duringTheStart = new CompletableFuture<>();
+
+    Backend(Runnable afterCollecting) {
+      this.afterCollecting = afterCollecting;
+    }
 
     @Override
     public PluginDescriptor descriptor() {
@@ -76,13 +102,20 @@ final class EngineMetricSourceTest {
           sink -> {
             sink.counter("etcd_server_has_leader", "").add(7);
             sink.counter("mine_total", "").add(1);
+            afterCollecting.run();
           };
       return (StorageEngine)
           Proxy.newProxyInstance(
               getClass().getClassLoader(),
               new Class<?>[] {StorageEngine.class, MetricSource.class},
-              (_, method, arguments) ->
-                  method.invoke(method.getName().equals("collect") ? metrics : engine, arguments));
+              (_, method, arguments) -> {
+                // The kernel reads the engine before it registers its metrics.
+                if (method.getName().equals("view") && !duringTheStart.isDone()) {
+                  duringTheStart.complete(scrape());
+                }
+                return method.invoke(
+                    method.getName().equals("collect") ? metrics : engine, arguments);
+              });
     }
 
     List<String> scrape() {

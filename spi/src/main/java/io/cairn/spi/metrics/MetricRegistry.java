@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 
 /**
  * All metric sources of one server. A metric that breaks M2 is dropped, and the others are kept.
@@ -20,11 +21,16 @@ public final class MetricRegistry {
   private static final int REPORTS_PER_SOURCE_MAX = 32;
 
   private record Entry(
-      MetricSource source, MetricSource wrapper, String prefix, Set<String> reported) {}
+      MetricSource source,
+      MetricSource wrapper,
+      MetricSource called,
+      String prefix,
+      Set<String> reported) {}
 
   private final List<Entry> own = new CopyOnWriteArrayList<>();
   private final List<Entry> foreign = new CopyOnWriteArrayList<>();
   private final BiConsumer<MetricSource, String> dropped;
+  private final UnaryOperator<MetricSource> confine;
 
   /** Creates a registry that does not report the metrics that it drops. */
   public MetricRegistry() {
@@ -37,7 +43,18 @@ public final class MetricRegistry {
    * @param dropped called once for each invalid metric, with its source and the reason
    */
   public MetricRegistry(BiConsumer<MetricSource, String> dropped) {
+    this(dropped, UnaryOperator.identity());
+  }
+
+  /**
+   * Creates a registry that also confines the sources that are not Cairn's own (M5).
+   *
+   * @param confine returns the source through which such a source is collected
+   */
+  public MetricRegistry(
+      BiConsumer<MetricSource, String> dropped, UnaryOperator<MetricSource> confine) {
     this.dropped = dropped;
+    this.confine = confine;
   }
 
   /** Registers {@code part} if it is a {@link MetricSource} and is not registered yet. */
@@ -72,7 +89,8 @@ public final class MetricRegistry {
     boolean isOwn = source.getClass().getName().startsWith("io.cairn.");
     List<Entry> entries = isOwn ? own : foreign;
     if (entries.stream().noneMatch(each -> each.source() == source)) {
-      Entry entry = new Entry(source, wrapper, prefix, ConcurrentHashMap.newKeySet());
+      MetricSource called = isOwn ? wrapper : confine.apply(wrapper);
+      Entry entry = new Entry(source, wrapper, called, prefix, ConcurrentHashMap.newKeySet());
       if (!isOwn) {
         // A part may fail before it has started. A failure that lasts is reported by collect.
         collect(entry, new NoSink(), new HashMap<>(), (same, failure) -> {});
@@ -99,7 +117,7 @@ public final class MetricRegistry {
       Map<String, CheckedSink.Family> families,
       BiConsumer<MetricSource, RuntimeException> failed) {
     try {
-      entry.wrapper().collect(new CheckedSink(sink, families, why -> report(entry, why)));
+      entry.called().collect(new CheckedSink(sink, families, why -> report(entry, why)));
     } catch (RuntimeException e) {
       failed.accept(entry.source(), e);
     } catch (Error e) {

@@ -19,9 +19,12 @@
  *       labels. The server drops a metric that Prometheus would not accept, and logs why.
  *   <li>M3 A counter never decreases while the process runs.
  *   <li>M4 Collections are made one at a time. The first checks the metrics when the source is
- *       registered, and the others run on a dedicated lane. A source may take a lock that is held
+ *       registered, and all may run on different threads. A source may take a lock that is held
  *       only for a few instructions or for the processing of one batch, and must not wait for
  *       anything else.
+ *   <li>M5 The server waits two seconds for the source of a plugin, and omits its metrics until the
+ *       call has returned. While the member starts, it omits those whose names begin with {@code
+ *       etcd_} or {@code cairn_}, because not all of its own are registered yet.
  * </ul>
  *
  * <p>Start reading at {@link MetricSource}.

@@ -24,6 +24,7 @@ import java.util.function.BiConsumer;
 public final class ServerMetrics implements AutoCloseable {
   private final String member;
   private final MetricRegistry registry;
+  private final PluginMetrics foreign;
   private final EngineMetrics engines;
 
   /** Guarded by this. */
@@ -34,11 +35,13 @@ public final class ServerMetrics implements AutoCloseable {
   public ServerMetrics(
       ServerConfig config,
       MetricRegistry registry,
+      PluginMetrics foreign,
       PluginRegistry plugins,
       ThreadLanes lanes,
       TimeSource time) {
     this.member = config.name();
     this.registry = registry;
+    this.foreign = foreign;
     this.engines = new EngineMetrics(time, registry);
     registry.add(new ProcessMetrics());
     registry.add(new RuntimeMetrics());
@@ -64,8 +67,9 @@ public final class ServerMetrics implements AutoCloseable {
     registry.add(part);
   }
 
-  /** Publishes to the global OpenTelemetry SDK, if one is registered. */
+  /** Ends the start, and publishes to the global OpenTelemetry SDK if one is registered. */
   public void publish() {
+    foreign.started();
     if (hasGlobalSdk()) {
       publish(GlobalOpenTelemetry.get());
     }
