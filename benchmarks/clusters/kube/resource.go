@@ -11,6 +11,7 @@ import (
 	"log"
 	"math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	v3 "go.etcd.io/etcd/client/v3"
@@ -33,7 +34,12 @@ var shapes = []shape{
 	{"secrets", 200, 2, 20_000, 400_000, 100},
 }
 
-var ctx = context.Background()
+const progressInterval = 100 * time.Millisecond // as in the API server
+
+var (
+	ctx      = context.Background()
+	watchCtx = v3.WithRequireLeader(ctx) // it also selects the stream whose progress is requested
+)
 
 // A resource is a kind of object. As in the API server, it has its own client, which spreads requests over all members.
 type resource struct {
@@ -42,6 +48,13 @@ type resource struct {
 	prefix         string
 	objects        []object
 	nextCompaction int64
+	watched        atomic.Pointer[progress]
+}
+
+// A progress is the revision that a watch has reached. Its channel is closed when the watch goes on.
+type progress struct {
+	revision int64
+	outdated chan struct{}
 }
 
 // An object is locked during an update, so a conflict is a fault of the server.
@@ -119,15 +132,34 @@ func (r *resource) compact() {
 	r.nextCompaction = r.get()
 }
 
+// readFresh is a consistent read from the API server's cache: it waits until the watch has reached the store's revision.
+func (r *resource) readFresh() {
+	revision := rig.Must(r.client.Get(ctx, r.prefix, v3.WithLimit(1))).Header.Revision
+	ask := time.After(0)
+	for p := r.watched.Load(); p.revision < revision; p = r.watched.Load() {
+		select {
+		case <-p.outdated:
+		case <-ask:
+			rig.Must(0, r.client.RequestProgress(watchCtx))
+			ask = time.After(progressInterval)
+		}
+	}
+}
+
 // watch reports, for each later write, when it was due.
 func (r *resource) watch(arrived func(due time.Time)) {
-	responses := r.client.Watch(v3.WithRequireLeader(ctx), r.prefix, v3.WithPrefix(), v3.WithPrevKV(), v3.WithRev(r.get()+1))
+	first := r.get()
+	r.watched.Store(&progress{first, make(chan struct{})})
+	responses := r.client.Watch(watchCtx, r.prefix, v3.WithPrefix(), v3.WithPrevKV(), v3.WithRev(first+1))
 	go func() {
 		for response := range responses {
 			rig.Must(0, response.Err())
+			reached := response.Header.Revision
 			for _, event := range response.Events {
 				arrived(time.Unix(0, int64(binary.BigEndian.Uint64(event.Kv.Value))))
+				reached = event.Kv.ModRevision
 			}
+			close(r.watched.Swap(&progress{reached, make(chan struct{})}).outdated)
 		}
 	}()
 }
