@@ -36,6 +36,7 @@ public final class PostgresPlugin implements SeedableLogPlugin {
   private static final String SCHEMA = "postgres-schema";
   private static final String PASSWORD_FILE = "postgres-password-file";
   private static final String ASYNC = "postgres-allow-async-standbys";
+  private static final String KEEP_REVISION = "postgres-keep-revision";
 
   @Override
   public PluginDescriptor descriptor() {
@@ -59,7 +60,11 @@ public final class PostgresPlugin implements SeedableLogPlugin {
         Option.text(
             PASSWORD_FILE, "A file with the database password; otherwise PGPASSWORD applies."),
         Option.flag(
-            ASYNC, "Accept asynchronous standbys, whose promotion can lose acknowledged writes."));
+            ASYNC, "Accept asynchronous standbys, whose promotion can lose acknowledged writes."),
+        Option.flag(
+            KEEP_REVISION,
+            "For one start after a move of the database that has lost no commit: keep the revision"
+                + " and the history."));
   }
 
   @Override
@@ -67,6 +72,13 @@ public final class PostgresPlugin implements SeedableLogPlugin {
     if (settings.text("consensus").equals(NAME)) {
       for (String parameter : database(settings, TlsProvider.NONE).url().ignored()) {
         settings.warn("database connection parameter has no effect", "parameter", parameter);
+      }
+      if (settings.isTrue(KEEP_REVISION)) {
+        settings.warn(
+            "remove this option after the start, or a later restore of the database uses revisions"
+                + " again",
+            "option",
+            "--" + KEEP_REVISION);
       }
     } else if (!settings.text(URL).isEmpty()) {
       // Other consensus engines would silently ignore the URL, and the member would not keep its
@@ -117,6 +129,7 @@ public final class PostgresPlugin implements SeedableLogPlugin {
         options,
         JournalConsensus.SEGMENT_BYTES_MIN,
         context.settings().isTrue("accept-data-loss"),
+        context.settings().isTrue(KEEP_REVISION),
         journal(context),
         new JournalConsensus.Environment(
             context.get(Disk.class),

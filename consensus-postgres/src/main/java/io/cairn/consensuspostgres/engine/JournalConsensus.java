@@ -58,6 +58,7 @@ public final class JournalConsensus implements RestorableLog, MetricSource, Heal
 
   private final ConsensusOptions options;
   private final SnapshotPolicy policy;
+  private final boolean keepsRevision;
   private final Journal journal;
   private final Environment environment;
   private final Lane lane;
@@ -82,22 +83,25 @@ public final class JournalConsensus implements RestorableLog, MetricSource, Heal
   /** Creates an engine that owns {@code journal}. */
   public JournalConsensus(
       ConsensusOptions options, long segmentBytesMin, Journal journal, Environment given) {
-    this(options, segmentBytesMin, false, journal, given);
+    this(options, segmentBytesMin, false, false, journal, given);
   }
 
   /**
    * Creates an engine that owns {@code journal}.
    *
    * @param acceptsDataLoss whether the member may load a distrusted snapshot
+   * @param keepsRevision whether the operator vouches for a journal that is in doubt (J8)
    */
   public JournalConsensus(
       ConsensusOptions options,
       long segmentBytesMin,
       boolean acceptsDataLoss,
+      boolean keepsRevision,
       Journal journal,
       Environment given) {
     this.options = options;
     this.policy = new SnapshotPolicy(segmentBytesMin, acceptsDataLoss);
+    this.keepsRevision = keepsRevision;
     this.journal = journal;
     this.environment =
         new Environment(
@@ -114,7 +118,7 @@ public final class JournalConsensus implements RestorableLog, MetricSource, Heal
 
   @Override
   public void markRestoreWith(List<ConfigurationChange> changes) {
-    restoreMark = List.copyOf(changes);
+    restoreMark = keepsRevision ? List.of() : List.copyOf(changes);
   }
 
   @Override

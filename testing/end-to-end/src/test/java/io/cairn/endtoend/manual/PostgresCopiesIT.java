@@ -109,6 +109,18 @@ final class PostgresCopiesIT {
     }
   }
 
+  @Test
+  void operatorWhoVouchesForADumpKeepsItsRevisionAndHistory() throws Exception {
+    try (ServerProcess moved = startOriginal("--postgres-keep-revision")) {
+      RangeResponse past = read(moved, ALL.toBuilder().setRevision(2).build());
+
+      assertThat(past.getHeader().getRevision()).isEqualTo(5);
+      assertThat(past.getKvsList())
+          .map(kv -> kv.getKey().toStringUtf8())
+          .containsExactly("in-snapshot");
+    }
+  }
+
   private ServerProcess startOriginal(String... flags) throws Exception {
     database.load(PostgresServer.firstRevision("cairn"));
     database.execute("CREATE DATABASE cairn TEMPLATE store OWNER cairn");

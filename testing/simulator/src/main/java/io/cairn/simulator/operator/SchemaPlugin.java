@@ -41,6 +41,7 @@ record SchemaPlugin(SimulatedDatabase schema, Rng rng) implements SeedableLogPlu
                 options,
                 SEGMENT_BYTES_MIN,
                 acceptsDataLoss,
+                false,
                 schema.connect(options.memberId(), around.scheduler().lane("postgres")),
                 environment),
         REAL.stoppedMember(),
