@@ -24,6 +24,7 @@
   <modules>
     <module>packaging/bom</module>
     <module>spi</module>
+    <module>support/internal</module>
     <module>testing/virtual-time</module>
     <module>testing/harness</module>
     <module>conformance-tests</module>
@@ -349,6 +350,11 @@
       <dependency>
         <groupId>io.cairn</groupId>
         <artifactId>cairn-interceptor-rate-limit</artifactId>
+        <version>${revision}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.cairn</groupId>
+        <artifactId>cairn-internal</artifactId>
         <version>${revision}</version>
       </dependency>
       <dependency>

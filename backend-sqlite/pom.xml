@@ -23,6 +23,10 @@
   <dependencies>
     <dependency>
       <groupId>io.cairn</groupId>
+      <artifactId>cairn-internal</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
       <artifactId>cairn-spi</artifactId>
     </dependency>
     <dependency>

@@ -35,6 +35,11 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-internal</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-core</artifactId>
       <optional>true</optional>
@@ -95,6 +100,7 @@
                   <include>com.google.code.gson</include>
                   <include>com.google.guava</include>
                   <include>io.cairn:cairn-certificates</include>
+                  <include>io.cairn:cairn-internal</include>
                   <include>io.grpc</include>
                   <include>io.netty</include>
                   <include>io.perfmark</include>
@@ -131,6 +137,10 @@
                 <relocation>
                   <pattern>io.cairn.certificates</pattern>
                   <shadedPattern>io.cairn.shaded.io.cairn.certificates</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.cairn.internal</pattern>
+                  <shadedPattern>io.cairn.shaded.io.cairn.internal</shadedPattern>
                 </relocation>
                 <relocation>
                   <pattern>io.grpc</pattern>
@@ -199,6 +209,7 @@
                   <srcfiles dir="${project.build.outputDirectory}" includes="**/*.class"/>
                   <srcfiles file="${project.basedir}/../pom.xml"/>
                   <srcfiles file="${io.cairn:cairn-certificates:jar}"/>
+                  <srcfiles file="${io.cairn:cairn-internal:jar}"/>
                 </uptodate>
               </target>
             </configuration>

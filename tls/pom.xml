@@ -27,6 +27,10 @@
     </dependency>
     <dependency>
       <groupId>io.cairn</groupId>
+      <artifactId>cairn-internal</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
       <artifactId>cairn-spi</artifactId>
     </dependency>
     <dependency>

@@ -49,6 +49,10 @@
     </dependency>
     <dependency>
       <groupId>io.cairn</groupId>
+      <artifactId>cairn-internal</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
       <artifactId>cairn-spi</artifactId>
     </dependency>
     <!-- Only the command cert needs it, and only distributions with TLS have that command. -->

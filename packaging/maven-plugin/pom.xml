@@ -29,6 +29,8 @@
     <maven-api.version>3.10.3</maven-api.version>
     <maven-resolver.version>2.0.27</maven-resolver.version>
     <plugin-tools.version>3.16.0</plugin-tools.version>
+    <!-- Dagger would write a factory for the constructor that Maven injects. -->
+    <maven.compiler.proc>none</maven.compiler.proc>
   </properties>
 
   <dependencyManagement>
@@ -154,13 +156,6 @@
       </resource>
     </resources>
     <plugins>
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <!-- Dagger would write a factory for the constructor that Maven injects. -->
-          <proc>none</proc>
-        </configuration>
-      </plugin>
       <plugin>
         <artifactId>maven-plugin-plugin</artifactId>
         <version>${plugin-tools.version}</version>

@@ -16,8 +16,6 @@ module io.cairn.spi {
   exports io.cairn.spi.decorator;
   exports io.cairn.spi.environment;
   exports io.cairn.spi.interceptor;
-  exports io.cairn.spi.internal;
-  exports io.cairn.spi.internal.coordination;
   exports io.cairn.spi.memory;
   exports io.cairn.spi.metrics;
   exports io.cairn.spi.network;

@@ -2,7 +2,7 @@
 package io.cairn.archives3;
 
 import io.cairn.certificates.PemFile;
-import io.cairn.spi.internal.SecretFile;
+import io.cairn.internal.SecretFile;
 import io.cairn.spi.plugin.Settings;
 import io.cairn.spi.tls.TlsProvider;
 import java.io.IOException;

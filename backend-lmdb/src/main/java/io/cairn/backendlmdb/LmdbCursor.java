@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.backendlmdb;
 
-import io.cairn.spi.environment.InvariantViolation;
+import io.cairn.internal.InvariantViolation;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.Table;
 import io.cairn.spi.store.Bytes;

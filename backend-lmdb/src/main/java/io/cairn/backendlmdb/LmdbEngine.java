@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.backendlmdb;
 
-import io.cairn.spi.environment.InvariantViolation;
-import io.cairn.spi.internal.PackingGuard;
+import io.cairn.internal.InvariantViolation;
+import io.cairn.internal.PackingGuard;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.EngineLifecycle;
 import io.cairn.spi.storage.Mutation;

@@ -3,7 +3,7 @@ package io.cairn.backendrocksdb;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.cairn.spi.environment.InvariantViolation;
+import io.cairn.internal.InvariantViolation;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.storage.EngineLifecycle;

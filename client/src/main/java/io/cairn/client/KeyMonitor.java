@@ -2,8 +2,8 @@
 package io.cairn.client;
 
 import io.cairn.client.ChangeFeed.Batch;
+import io.cairn.internal.RangeRequests;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.RangeRequests;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.RangeResult;
 import java.time.Duration;

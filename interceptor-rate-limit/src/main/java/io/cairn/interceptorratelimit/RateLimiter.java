@@ -3,6 +3,7 @@ package io.cairn.interceptorratelimit;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.internal.LazyLane;
 import io.cairn.spi.auth.Requester;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Scheduler;
@@ -10,7 +11,6 @@ import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.interceptor.AsyncInterceptor;
 import io.cairn.spi.interceptor.Request;
-import io.cairn.spi.internal.LazyLane;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.store.Refusal;

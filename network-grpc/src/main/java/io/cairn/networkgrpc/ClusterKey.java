@@ -5,11 +5,11 @@ import static io.cairn.spi.environment.EventLog.field;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.cairn.http2.HeaderField;
+import io.cairn.internal.LazyLane;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.internal.LazyLane;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -2,9 +2,9 @@
 package io.cairn.authrbac.login;
 
 import io.cairn.authrbac.login.ClientLoad.Client;
+import io.cairn.internal.LazyLane;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.internal.LazyLane;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;

@@ -3,12 +3,12 @@ package io.cairn.authrbac.login;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.internal.LazyLane;
+import io.cairn.internal.SecretFile;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.internal.LazyLane;
-import io.cairn.spi.internal.SecretFile;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.tls.TlsProvider;
 import java.io.IOException;

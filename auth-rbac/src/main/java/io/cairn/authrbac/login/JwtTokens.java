@@ -3,13 +3,13 @@ package io.cairn.authrbac.login;
 
 import io.cairn.authrbac.login.ExpiringCache.Entry;
 import io.cairn.authrbac.login.TokenRefusal.Why;
+import io.cairn.internal.LazyLane;
 import io.cairn.spi.auth.AccessDirectory;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.auth.LoginAuthenticator.Login;
 import io.cairn.spi.auth.PasswordCheck.Account;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.internal.LazyLane;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;

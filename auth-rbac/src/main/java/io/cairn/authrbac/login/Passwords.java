@@ -3,11 +3,11 @@ package io.cairn.authrbac.login;
 
 import io.cairn.authrbac.login.ExpiringCache.Entry;
 import io.cairn.authrbac.login.FairQueue.Job;
+import io.cairn.internal.LazyLane;
 import io.cairn.spi.auth.UserRecord;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.internal.LazyLane;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;

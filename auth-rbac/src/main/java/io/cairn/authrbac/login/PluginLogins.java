@@ -3,13 +3,13 @@ package io.cairn.authrbac.login;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.internal.LazyLane;
 import io.cairn.spi.auth.PasswordCheck;
 import io.cairn.spi.auth.PasswordCheck.Account;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.internal.LazyLane;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;

@@ -3,6 +3,7 @@ package io.cairn.authrbac.login;
 
 import io.cairn.authrbac.state.IssuedTokens;
 import io.cairn.authrbac.state.Logout;
+import io.cairn.internal.ConsoleSessions;
 import io.cairn.spi.auth.AccessDirectory;
 import io.cairn.spi.auth.AccessView;
 import io.cairn.spi.auth.Identity;
@@ -12,7 +13,6 @@ import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.internal.ConsoleSessions;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.authrbac.login;
 
-import io.cairn.spi.internal.SecretFile;
+import io.cairn.internal.SecretFile;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.authrbac.state;
 
+import io.cairn.internal.AccountLogin;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.AccessDirectory;
 import io.cairn.spi.auth.AccessTable;
-import io.cairn.spi.auth.AccountLogin;
 import io.cairn.spi.auth.PasswordCheck;
 import io.cairn.spi.auth.RoleRecord;
 import io.cairn.spi.auth.UserRecord;

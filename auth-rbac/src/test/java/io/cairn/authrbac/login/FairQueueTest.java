@@ -4,7 +4,7 @@ package io.cairn.authrbac.login;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.authrbac.login.FairQueue.Job;
-import io.cairn.spi.internal.LazyLane;
+import io.cairn.internal.LazyLane;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;

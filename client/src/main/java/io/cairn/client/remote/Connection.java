@@ -2,8 +2,8 @@
 package io.cairn.client.remote;
 
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.FieldReader;
-import io.cairn.spi.internal.FieldWriter;
+import io.cairn.spi.store.FieldReader;
+import io.cairn.spi.store.FieldWriter;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -2,9 +2,9 @@
 package io.cairn.client.remote;
 
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.FieldReader;
-import io.cairn.spi.internal.FieldWriter;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.FieldReader;
+import io.cairn.spi.store.FieldWriter;
 import io.cairn.spi.store.Reason;
 import io.grpc.CallOptions;
 import io.grpc.Status;

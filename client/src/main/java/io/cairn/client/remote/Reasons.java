@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.client.remote;
 
-import io.cairn.spi.internal.EtcdError;
+import io.cairn.internal.EtcdError;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.Refusal;
 import io.grpc.Status;

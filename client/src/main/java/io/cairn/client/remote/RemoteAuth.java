@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.client.remote;
 
-import io.cairn.spi.internal.FieldReader;
-import io.cairn.spi.internal.FieldWriter;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthRequest.Permission;
 import io.cairn.spi.store.AuthResult;
 import io.cairn.spi.store.AuthService;
 import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.FieldReader;
+import io.cairn.spi.store.FieldWriter;
 import io.cairn.spi.store.KeyRange;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

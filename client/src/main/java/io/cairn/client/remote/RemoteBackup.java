@@ -2,8 +2,8 @@
 package io.cairn.client.remote;
 
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.FieldReader;
 import io.cairn.spi.store.BackupStream;
+import io.cairn.spi.store.FieldReader;
 import io.cairn.spi.store.StoreException;
 import io.grpc.MethodDescriptor;
 import java.util.concurrent.CompletableFuture;

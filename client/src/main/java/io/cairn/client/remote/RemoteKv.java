@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.client.remote;
 
-import io.cairn.spi.internal.FieldReader;
-import io.cairn.spi.internal.FieldWriter;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.CompactRequest;
 import io.cairn.spi.store.Compare;
 import io.cairn.spi.store.DeleteRequest;
 import io.cairn.spi.store.DeleteResult;
+import io.cairn.spi.store.FieldReader;
+import io.cairn.spi.store.FieldWriter;
 import io.cairn.spi.store.Footprint;
 import io.cairn.spi.store.HeaderResult;
 import io.cairn.spi.store.KvService;

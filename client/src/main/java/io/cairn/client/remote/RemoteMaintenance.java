@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.client.remote;
 
-import io.cairn.spi.internal.FieldReader;
-import io.cairn.spi.internal.FieldWriter;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.BackupStream;
 import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.FieldReader;
+import io.cairn.spi.store.FieldWriter;
 import io.cairn.spi.store.MaintenanceService;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,11 +2,11 @@
 package io.cairn.client.remote;
 
 import io.cairn.spi.environment.ThreadSafe;
-import io.cairn.spi.internal.FieldReader;
 import io.cairn.spi.store.AuthService;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.ClusterService;
+import io.cairn.spi.store.FieldReader;
 import io.cairn.spi.store.KvService;
 import io.cairn.spi.store.LeaseService;
 import io.cairn.spi.store.MaintenanceService;

@@ -3,8 +3,8 @@ package io.cairn.client.remote;
 
 import io.cairn.client.remote.Renewer.Renewal;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.FieldReader;
-import io.cairn.spi.internal.FieldWriter;
+import io.cairn.spi.store.FieldReader;
+import io.cairn.spi.store.FieldWriter;
 import io.cairn.spi.store.LeaseService.KeptAlive;
 import io.grpc.CallOptions;
 import io.grpc.Metadata;

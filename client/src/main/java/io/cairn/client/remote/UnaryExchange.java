@@ -2,8 +2,8 @@
 package io.cairn.client.remote;
 
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.FieldReader;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.FieldReader;
 import io.grpc.CallOptions;
 import io.grpc.Metadata;
 import java.util.Objects;

@@ -174,7 +174,8 @@ public record SubjectJars(List<Path> paths) {
   }
 
   /**
-   * Loads SPI classes from the kit's class loader, and all other classes from the jars or the JDK.
+   * Loads what a server would provide from the kit's class loader, and all other classes from the
+   * jars or the JDK.
    */
   private static final class PluginClasses extends URLClassLoader {
     PluginClasses(URL[] jars) {
@@ -183,7 +184,7 @@ public record SubjectJars(List<Path> paths) {
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-      if (name.startsWith("io.cairn.spi.")) {
+      if (name.startsWith("io.cairn.spi.") || name.startsWith("io.cairn.internal.")) {
         return SubjectJars.class.getClassLoader().loadClass(name);
       }
       return super.loadClass(name, resolve);

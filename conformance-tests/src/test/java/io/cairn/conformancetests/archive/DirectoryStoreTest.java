@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.environment.DirectoryStore;
 import io.cairn.environment.TimedStore;
-import io.cairn.spi.internal.Scale;
+import io.cairn.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensuspostgres.engine;
 
+import io.cairn.internal.Scale;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.CommittedEntry;
 import io.cairn.spi.consensus.Configuration;
@@ -10,7 +11,6 @@ import io.cairn.spi.consensus.SnapshotSink;
 import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.ThreadSafe;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@
 package io.cairn.consensuspostgres.engine;
 
 import io.cairn.consensuspostgres.journal.Head;
-import io.cairn.spi.environment.InvariantViolation;
+import io.cairn.internal.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
 import java.io.IOException;
 

@@ -3,11 +3,11 @@ package io.cairn.consensuspostgres.engine;
 
 import io.cairn.consensuspostgres.journal.Request;
 import io.cairn.consensuspostgres.journal.Response;
+import io.cairn.internal.InvariantViolation;
+import io.cairn.internal.Scale;
 import io.cairn.spi.consensus.DropReason;
 import io.cairn.spi.consensus.Proposal;
-import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.Scale;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

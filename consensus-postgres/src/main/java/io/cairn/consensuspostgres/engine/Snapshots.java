@@ -3,14 +3,14 @@ package io.cairn.consensuspostgres.engine;
 
 import io.cairn.consensuspostgres.journal.Journal;
 import io.cairn.consensuspostgres.journal.StoredSnapshot;
+import io.cairn.internal.InvariantViolation;
+import io.cairn.internal.Scale;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.SnapshotSink;
 import io.cairn.spi.consensus.SnapshotSource;
 import io.cairn.spi.consensus.StateMachine;
-import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@
 package io.cairn.consensuspostgres.engine;
 
 import io.cairn.consensuspostgres.journal.Head;
+import io.cairn.internal.Scale;
 import io.cairn.spi.environment.ThreadSafe;
-import io.cairn.spi.internal.Scale;
 import java.util.concurrent.TimeUnit;
 
 /**

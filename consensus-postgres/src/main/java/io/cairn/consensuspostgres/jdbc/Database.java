@@ -2,7 +2,7 @@
 package io.cairn.consensuspostgres.jdbc;
 
 import io.cairn.consensuspostgres.journal.JournalException;
-import io.cairn.spi.internal.SecretFile;
+import io.cairn.internal.SecretFile;
 import io.cairn.spi.tls.TlsProvider;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.cairn.consensusraft.core;
 
 import io.cairn.consensusraft.core.Role.Follower;
 import io.cairn.consensusraft.core.Role.Leader;
-import io.cairn.spi.environment.InvariantViolation;
+import io.cairn.internal.InvariantViolation;
 import java.util.List;
 
 /** Handles the messages that a leader sends: appends, commit notices, heartbeats and snapshots. */

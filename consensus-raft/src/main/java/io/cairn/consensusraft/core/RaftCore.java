@@ -4,7 +4,7 @@ package io.cairn.consensusraft.core;
 import io.cairn.consensusraft.core.Effects.DropReason;
 import io.cairn.consensusraft.core.Role.Follower;
 import io.cairn.consensusraft.core.Role.Leader;
-import io.cairn.spi.environment.InvariantViolation;
+import io.cairn.internal.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
 import java.util.List;

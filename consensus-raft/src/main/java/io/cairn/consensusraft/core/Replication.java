@@ -3,7 +3,7 @@ package io.cairn.consensusraft.core;
 
 import io.cairn.consensusraft.core.Effects.DropReason;
 import io.cairn.consensusraft.core.Role.Leader;
-import io.cairn.spi.environment.InvariantViolation;
+import io.cairn.internal.InvariantViolation;
 import io.cairn.spi.store.Bytes;
 import java.util.Arrays;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.cairn.consensusraft.inbox;
 
 import io.cairn.consensusraft.wire.FrameCodec;
 import io.cairn.consensusraft.wire.PeerMessage;
+import io.cairn.internal.Scale;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.network.PeerNetwork.Channel;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@
 package io.cairn.consensusraft.log;
 
 import io.cairn.consensusraft.wal.Wal;
+import io.cairn.internal.Scale;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.Scale;
 import java.util.Arrays;
 
 /**

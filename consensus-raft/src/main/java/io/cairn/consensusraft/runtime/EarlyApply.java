@@ -3,9 +3,9 @@ package io.cairn.consensusraft.runtime;
 
 import io.cairn.consensusraft.core.Input;
 import io.cairn.consensusraft.core.RaftCore;
+import io.cairn.internal.Scale;
 import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.Scale;
 import java.util.List;
 
 /**

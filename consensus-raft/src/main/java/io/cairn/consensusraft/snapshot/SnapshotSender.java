@@ -4,13 +4,13 @@ package io.cairn.consensusraft.snapshot;
 import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.consensusraft.wire.SnapshotMessage;
+import io.cairn.internal.LazyLane;
 import io.cairn.spi.consensus.SnapshotSource;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.internal.LazyLane;
 import io.cairn.spi.store.Bytes;
 import java.util.Iterator;
 import java.util.TreeMap;

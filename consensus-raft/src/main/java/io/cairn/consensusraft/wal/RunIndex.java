@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensusraft.wal;
 
-import io.cairn.spi.internal.Scale;
+import io.cairn.internal.Scale;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

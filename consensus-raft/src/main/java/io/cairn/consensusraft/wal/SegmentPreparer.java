@@ -3,12 +3,12 @@ package io.cairn.consensusraft.wal;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.internal.Scale;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.DiskFile;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.ThreadSafe;
-import io.cairn.spi.internal.Scale;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

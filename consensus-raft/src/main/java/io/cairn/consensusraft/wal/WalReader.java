@@ -3,8 +3,8 @@ package io.cairn.consensusraft.wal;
 
 import io.cairn.consensusraft.core.Entry;
 import io.cairn.consensusraft.core.EntryKind;
+import io.cairn.internal.Scale;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;

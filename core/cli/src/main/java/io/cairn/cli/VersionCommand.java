@@ -4,7 +4,7 @@ package io.cairn.cli;
 import io.cairn.cli.command.Command;
 import io.cairn.cli.command.Terminal;
 import io.cairn.environment.Release;
-import io.cairn.spi.store.ApiVersion;
+import io.cairn.internal.ApiVersion;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 

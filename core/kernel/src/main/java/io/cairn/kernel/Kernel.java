@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel;
 
+import io.cairn.internal.Probe;
 import io.cairn.kernel.access.AuthFacade;
 import io.cairn.kernel.admission.HeapShares;
 import io.cairn.kernel.admission.WriteAdmission;
@@ -59,7 +60,6 @@ import io.cairn.spi.environment.Rng;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.internal.Probe;
 import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;

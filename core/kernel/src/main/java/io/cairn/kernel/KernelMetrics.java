@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel;
 
+import io.cairn.internal.ApiVersion;
 import io.cairn.kernel.cluster.ClusterFacade;
 import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.kernel.command.Feature;
@@ -22,7 +23,6 @@ import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.storage.StorageSize;
 import io.cairn.spi.store.Alarm;
-import io.cairn.spi.store.ApiVersion;
 import io.cairn.spi.store.KeyRange;
 
 /**

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel;
 
+import io.cairn.internal.Probe;
 import io.cairn.kernel.apply.Compactor;
 import io.cairn.kernel.apply.KeySpace;
 import io.cairn.kernel.apply.Recovery;
@@ -35,7 +36,6 @@ import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.internal.Probe;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageView;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.member;
 
+import io.cairn.internal.ApiVersion;
 import io.cairn.kernel.cluster.ClusterDescription;
 import io.cairn.kernel.cluster.Joiner;
 import io.cairn.kernel.cluster.MemberChange;
@@ -10,7 +11,6 @@ import io.cairn.kernel.command.FeatureLevel;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.network.PeerNetwork;
-import io.cairn.spi.store.ApiVersion;
 import io.cairn.spi.store.Member;
 import java.io.IOException;
 import java.util.ArrayList;

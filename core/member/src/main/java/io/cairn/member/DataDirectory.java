@@ -4,6 +4,7 @@ package io.cairn.member;
 import static io.cairn.spi.environment.EventLog.field;
 
 import dagger.Lazy;
+import io.cairn.internal.ApiVersion;
 import io.cairn.kernel.cluster.Departure;
 import io.cairn.kernel.cluster.Joiner;
 import io.cairn.kernel.cluster.MemberIds;
@@ -20,7 +21,6 @@ import io.cairn.spi.consensus.StoppedMember.LogOwner;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.network.MemberNetwork;
-import io.cairn.spi.store.ApiVersion;
 import io.cairn.spi.store.Member;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;

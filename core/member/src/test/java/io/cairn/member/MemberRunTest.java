@@ -3,6 +3,7 @@ package io.cairn.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.internal.Probe;
 import io.cairn.kernel.Kernel;
 import io.cairn.kernel.directory.DamageMarks;
 import io.cairn.kernel.directory.EngineDirectories;
@@ -19,7 +20,6 @@ import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.consensus.QuorumConsensus;
 import io.cairn.spi.environment.EventLog;
-import io.cairn.spi.internal.Probe;
 import io.cairn.spi.network.MemberNetwork;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.StorageEngine;

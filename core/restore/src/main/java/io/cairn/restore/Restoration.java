@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.restore;
 
+import io.cairn.internal.InvariantViolation;
 import io.cairn.kernel.apply.Recovery;
 import io.cairn.kernel.backup.BackupException;
 import io.cairn.kernel.cluster.AlarmRegistry;
@@ -15,7 +16,6 @@ import io.cairn.kernel.snapshot.BulkLoader.Target;
 import io.cairn.kernel.state.EngineFlusher;
 import io.cairn.kernel.state.Tables;
 import io.cairn.spi.consensus.ConfigurationChange;
-import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.Mutation;

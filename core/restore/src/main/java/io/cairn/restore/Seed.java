@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.restore;
 
+import io.cairn.internal.InvariantViolation;
 import io.cairn.kernel.cluster.MemberChange;
 import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.state.StoredNumbers;
-import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageEngine;

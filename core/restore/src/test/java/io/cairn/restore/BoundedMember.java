@@ -2,6 +2,7 @@
 package io.cairn.restore;
 
 import io.cairn.environment.SplitMixRng;
+import io.cairn.internal.Probe;
 import io.cairn.kernel.Kernel;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.options.SpareMemory;
@@ -12,7 +13,6 @@ import io.cairn.kernel.virtual.MemoryEngines;
 import io.cairn.kernel.virtual.TestOptions;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.Identity;
-import io.cairn.spi.internal.Probe;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;

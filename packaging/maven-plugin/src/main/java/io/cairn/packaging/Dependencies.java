@@ -114,9 +114,10 @@ final class Dependencies {
     return library(project.getArtifact(), project, alsoRequired);
   }
 
-  /** Leaves out the SPI, which a plugin gets from the server. */
-  static List<Library> withoutSpi(List<Library> libraries) {
-    return libraries.stream().filter(each -> !each.key().equals(CAIRN + ":cairn-spi")).toList();
+  /** Leaves out the libraries that a plugin gets from the server. */
+  static List<Library> withoutProvided(List<Library> libraries) {
+    List<String> provided = List.of(CAIRN + ":cairn-spi", CAIRN + ":cairn-internal");
+    return libraries.stream().filter(each -> !provided.contains(each.key())).toList();
   }
 
   private MavenProject pomOf(Artifact artifact) throws ProjectBuildingException {

@@ -55,7 +55,7 @@ public final class DropInMojo extends AbstractMojo {
                 + " src/main/resources/META-INF/services/io.cairn.spi.plugin.Plugin");
       }
       List<Library> libraries = new ArrayList<>(List.of(own));
-      libraries.addAll(Dependencies.withoutSpi(dependencies.describe(project.getArtifacts())));
+      libraries.addAll(Dependencies.withoutProvided(dependencies.describe(project.getArtifacts())));
       ClassPath.writePlugin(libraries, directory);
     } catch (IOException | IllegalArgumentException e) {
       throw new MojoExecutionException("cannot collect the plugin: " + e.getMessage(), e);

@@ -73,7 +73,7 @@ record Layout(
       // JDBC driver, may be meant for the plugin.
       plugins.put(
           plugin.getGroupId() + "." + plugin.getArtifactId(),
-          Dependencies.withoutSpi(
+          Dependencies.withoutProvided(
               dependencies.resolve(concat(List.of(plugin), others), Layout::isCairns)));
     }
     Map<String, List<Library>> tools = new TreeMap<>();

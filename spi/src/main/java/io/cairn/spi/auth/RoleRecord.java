@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.spi.auth;
 
-import io.cairn.spi.internal.FieldReader;
-import io.cairn.spi.internal.FieldWriter;
 import io.cairn.spi.store.AuthRequest.Permission;
 import io.cairn.spi.store.AuthRequest.Permission.Kind;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.FieldReader;
+import io.cairn.spi.store.FieldWriter;
 import io.cairn.spi.store.KeyRange;
 import java.util.List;
 

@@ -23,10 +23,6 @@
  *       removal of files in that directory survive too. A failed sync is final: the data may be
  *       lost even if a later sync succeeds.
  *   <li>X6 {@link Disk#list} is sorted.
- *   <li>X7 A {@code Probe} returns false in production; a test may let the code take an unlikely
- *       but legal branch.
- *   <li>X8 {@code Scale} changes no constant in production; a simulation may reduce the sizes of
- *       batches and long periods on its own thread.
  * </ul>
  *
  * <p>Start reading at {@link Scheduler}.

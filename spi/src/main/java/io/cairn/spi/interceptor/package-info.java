@@ -24,9 +24,9 @@
  *       proposed. Members may therefore run different interceptors.
  *   <li>I6 The server presents the requests that {@link io.cairn.spi.interceptor.Request.Kind}
  *       lists, except for the process's own reads and watches. It never presents lease renewals, a
- *       client's {@link io.cairn.spi.internal.coordination.Withdrawal} from a lock or election, or
- *       calls of the Auth, Cluster and Maintenance services. A faulty interceptor thus cannot fail
- *       a health check, let a lease expire, or prevent a repair.
+ *       client's withdrawal from a lock or election, or calls of the Auth, Cluster and Maintenance
+ *       services. A faulty interceptor thus cannot fail a health check, let a lease expire, or
+ *       prevent a repair.
  *   <li>I7 Interceptors run one after another, by ascending {@code order} and then by name. The
  *       first refusal is final, and a refused request has no effect.
  *   <li>I8 If an interceptor throws or exceeds its timeout, that request is refused and the member

@@ -3,7 +3,7 @@ package io.cairn.certificates;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.cairn.spi.internal.SecretFile;
+import io.cairn.internal.SecretFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.environment;
 
+import io.cairn.internal.Scale;
 import io.cairn.spi.archive.ObjectStore;
 import io.cairn.spi.environment.ThreadSafe;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;

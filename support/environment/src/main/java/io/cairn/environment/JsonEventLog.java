@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.environment;
 
+import io.cairn.internal.AdjustableLog;
+import io.cairn.internal.JsonString;
 import io.cairn.spi.environment.ThreadSafe;
-import io.cairn.spi.internal.AdjustableLog;
-import io.cairn.spi.internal.JsonString;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;

@@ -4,7 +4,7 @@ package io.cairn.endtoend;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.distribution.EmbeddedServer;
-import io.cairn.spi.internal.coordination.Locks;
+import io.cairn.internal.coordination.Locks;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;

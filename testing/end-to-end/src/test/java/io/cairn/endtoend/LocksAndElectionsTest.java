@@ -19,7 +19,7 @@ import io.cairn.apiprotos.v3lockpb.LockRequest;
 import io.cairn.apiprotos.v3lockpb.LockResponse;
 import io.cairn.apiprotos.v3lockpb.UnlockRequest;
 import io.cairn.distribution.EmbeddedServer;
-import io.cairn.spi.internal.coordination.Locks;
+import io.cairn.internal.coordination.Locks;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthRequest.Permission;
 import io.cairn.spi.store.Bytes;

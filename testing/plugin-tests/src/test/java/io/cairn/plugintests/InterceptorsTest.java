@@ -9,13 +9,13 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.cairn.distribution.StartException;
 import io.cairn.environment.JsonEventLog;
+import io.cairn.internal.coordination.Locks;
 import io.cairn.kernel.Kernel;
 import io.cairn.spi.auth.Requester;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.interceptor.Interceptor;
 import io.cairn.spi.interceptor.InterceptorPlugin;
 import io.cairn.spi.interceptor.Request;
-import io.cairn.spi.internal.coordination.Locks;
 import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.memory.MemoryAccount;
 import io.cairn.spi.plugin.Plugin;

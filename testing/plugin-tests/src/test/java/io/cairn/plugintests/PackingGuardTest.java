@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.plugintests;
 
-import static io.cairn.spi.internal.PackingGuard.GROWTH_BYTES;
-import static io.cairn.spi.internal.PackingGuard.RESERVE_BYTES;
+import static io.cairn.internal.PackingGuard.GROWTH_BYTES;
+import static io.cairn.internal.PackingGuard.RESERVE_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.backendlmdb.LmdbBackend;
 import io.cairn.backendsqlite.SqliteBackend;
-import io.cairn.spi.internal.PackingGuard;
+import io.cairn.internal.PackingGuard;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageEngine;

@@ -5,10 +5,10 @@ import static io.cairn.races.Threads.awaitIdle;
 import static io.cairn.races.Threads.together;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.internal.LazyLane;
 import io.cairn.races.RaceTest;
 import io.cairn.races.Threads;
 import io.cairn.spi.environment.Lane;
-import io.cairn.spi.internal.LazyLane;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.cairn.conformancetests.report.Level;
 import io.cairn.environment.ThreadLanes;
+import io.cairn.internal.Scale;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.ProcessExit;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.internal.Scale;
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
 import java.io.IOException;

@@ -28,7 +28,7 @@ final class ArchitectureMapTest {
   private static final Pattern SERVED =
       Pattern.compile(
           "(support/|core/)?(api|archive|auth|backend|consensus|distribution|environment|grpc|http2|kernel"
-              + "|interceptor|member|network|operations|restore|server|spi|tls)[^/]*/src/main/java/.*");
+              + "|interceptor|internal|member|network|operations|restore|server|spi|tls)[^/]*/src/main/java/.*");
 
   private static final Pattern LOCK =
       Pattern.compile(

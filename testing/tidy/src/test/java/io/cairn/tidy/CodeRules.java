@@ -13,7 +13,7 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.CompositeArchRule;
-import io.cairn.spi.internal.SecretFile;
+import io.cairn.internal.SecretFile;
 import jakarta.inject.Inject;
 import java.util.Map;
 import java.util.Set;

@@ -64,6 +64,7 @@ final class ModuleRules {
   private static final List<Set<String>> FLOORS =
       List.of(
           Set.of("spi"),
+          Set.of("internal"),
           Set.of("apiprotos", "certificates", "environment", "grpctls"),
           Set.of("client", "http2", "kernel"),
           Set.of("restore"),
@@ -92,8 +93,7 @@ final class ModuleRules {
           .that(describe("belong to a plugin", type -> isPlugin(moduleNameOf(type))))
           .should(
               dependOnlyOnModulesWhere(
-                  "are the SPI, or are shared by modules that speak gRPC",
-                  ModuleRules::pluginMaySee))
+                  "are the SPI, or are libraries that plugins share", ModuleRules::pluginMaySee))
           .because("a plugin can be replaced only if nothing but the SPI ties it to the others");
 
   static final ArchRule ONLY_ASSEMBLERS_NAME_PLUGINS =
@@ -190,7 +190,7 @@ final class ModuleRules {
 
   private static boolean pluginMaySee(String from, String to) {
     return switch (to) {
-      case "spi" -> true;
+      case "spi", "internal" -> true;
       case "apiprotos" -> from.equals("apigrpc") || from.equals("apihttp");
       case "certificates" -> from.equals("tls") || from.equals("archives3");
       case "apigrpc" -> from.equals("apihttp");

@@ -12,8 +12,10 @@ import com.tngtech.archunit.core.domain.properties.HasModifiers;
 import dagger.Module;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -29,7 +31,7 @@ final class PublishedApi {
   private static final Pattern PUBLISHABLE =
       Pattern.compile(
           """
-          (?x)io\\.cairn\\.(?!.*\\.internal\\.)(
+          (?x)io\\.cairn\\.(
             (spi|conformancetests|junit|distribution|simulator\\.suite)\\..*
             | client\\.(recipes\\.)?\\w+ | backend\\w+\\.\\w+Backend | simulator\\.parts\\.Parts
             | apigrpc\\.GrpcServices | authrbac\\.RbacPlugin | networkgrpc\\.GrpcNetworkPlugin
@@ -75,6 +77,38 @@ final class PublishedApi {
       }
     }
     return stable;
+  }
+
+  /**
+   * Returns the classes of the SPI that no contract needs. In a package with stable classes, the
+   * contracts are these, the interfaces, and the classes that the package's rules name.
+   */
+  static List<JavaClass> straysOfSpi(Collection<JavaClass> stable) {
+    List<JavaClass> spi =
+        Product.mainClasses().stream()
+            .filter(type -> "spi".equals(Product.moduleOf(type)))
+            .toList();
+    Set<String> packages =
+        stable.stream().map(JavaClass::getPackageName).collect(Collectors.toSet());
+    Set<String> inRules =
+        find(CLASS_NAME, List.of("spi/src/main"), "package-info.java").collect(Collectors.toSet());
+    Deque<JavaClass> found = new ArrayDeque<>();
+    spi.stream()
+        .filter(type -> packages.contains(type.getPackageName()))
+        .filter(type ->
+            stable.contains(type) || type.isInterface() || inRules.contains(type.getSimpleName()))
+        .forEach(found::add);
+    Set<JavaClass> strays = new HashSet<>(spi);
+    while (!found.isEmpty()) {
+      JavaClass type = found.remove();
+      if (strays.remove(type)) {
+        type.getDirectDependenciesFromSelf().forEach(each -> found.add(each.getTargetClass()));
+        spi.stream()
+            .filter(each -> each.getName().startsWith(type.getName() + "$"))
+            .forEach(found::add);
+      }
+    }
+    return strays.stream().filter(JavaClass::isTopLevelClass).toList();
   }
 
   static boolean isPublishable(JavaClass type) {

@@ -10,6 +10,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,22 @@ final class PublishedApiTest {
   void manualAndExamplesReachNoInternalClass() {
     assertThat(STABLE).extracting(JavaClass::getSimpleName).contains("EmbeddedServer", "Cursor");
     assertThat(STABLE).filteredOn(type -> !PublishedApi.isPublishable(type)).isEmpty();
+  }
+
+  /** What only Cairn's own modules use belongs in the module {@code internal}. */
+  @Test
+  void spiHoldsOnlyContracts() {
+    assertThat(PublishedApi.straysOfSpi(STABLE)).isEmpty();
+  }
+
+  @Test
+  void classThatNoContractNeedsIsReported() {
+    List<JavaClass> withoutFiles =
+        STABLE.stream().filter(type -> !type.getPackageName().endsWith(".storage.files")).toList();
+
+    assertThat(PublishedApi.straysOfSpi(withoutFiles))
+        .extracting(JavaClass::getSimpleName)
+        .contains("DirectoryLock");
   }
 
   @Test

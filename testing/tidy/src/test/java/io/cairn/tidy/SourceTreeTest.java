@@ -16,7 +16,7 @@ final class SourceTreeTest {
   @Test
   void everyModuleOfTheProductIsFound() {
     assertThat(SourceTree.ofThisBuild().modules())
-        .hasSize(41)
+        .hasSize(42)
         .allSatisfy(module -> assertThat(module.resolve("src")).isDirectory());
   }
 

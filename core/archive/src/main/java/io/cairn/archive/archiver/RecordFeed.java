@@ -3,6 +3,7 @@ package io.cairn.archive.archiver;
 
 import io.cairn.archive.format.Item;
 import io.cairn.archive.format.SegmentWriter;
+import io.cairn.internal.Scale;
 import io.cairn.kernel.ArchiveSources;
 import io.cairn.kernel.records.RecentCursor;
 import io.cairn.kernel.records.RecordFormat;
@@ -13,7 +14,6 @@ import io.cairn.kernel.state.StateStore;
 import io.cairn.kernel.state.StoredNumbers;
 import io.cairn.kernel.state.Tables;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageView;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.archive.archiver;
 
+import io.cairn.internal.Scale;
 import io.cairn.kernel.ArchiveSources;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Scheduler;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.storage.StorageException;
 import java.io.IOException;
 import java.util.concurrent.CompletionStage;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.archive.format;
 
+import io.cairn.internal.SecretFile;
 import io.cairn.spi.environment.ThreadSafe;
-import io.cairn.spi.internal.SecretFile;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

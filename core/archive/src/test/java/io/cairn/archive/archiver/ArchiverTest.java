@@ -11,7 +11,7 @@ import io.cairn.archive.format.Timeline;
 import io.cairn.archive.replay.ArchiveReader;
 import io.cairn.archive.replay.ArchivedState;
 import io.cairn.archive.replay.Catalog;
-import io.cairn.spi.internal.Scale;
+import io.cairn.internal.Scale;
 import io.cairn.spi.plugin.HealthCheck;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;

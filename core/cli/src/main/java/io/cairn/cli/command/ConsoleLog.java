@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.command;
 
+import io.cairn.internal.JsonString;
 import io.cairn.spi.environment.EventLog;
-import io.cairn.spi.internal.JsonString;
 import java.io.PrintStream;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

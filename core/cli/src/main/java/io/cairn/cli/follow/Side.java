@@ -3,10 +3,10 @@ package io.cairn.cli.follow;
 
 import static io.cairn.spi.store.Caller.LOCAL;
 
+import io.cairn.internal.RangeRequests;
+import io.cairn.internal.RangeRequests.Flag;
 import io.cairn.operations.ToolException;
 import io.cairn.spi.environment.ThreadSafe;
-import io.cairn.spi.internal.RangeRequests;
-import io.cairn.spi.internal.RangeRequests.Flag;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.CompactRequest;

@@ -4,13 +4,13 @@ package io.cairn.cli.follow;
 import static io.cairn.spi.store.Caller.LOCAL;
 
 import io.cairn.environment.FileFailure;
+import io.cairn.internal.JsonString;
 import io.cairn.kernel.backup.BucketEntries;
 import io.cairn.kernel.backup.DatabaseReader;
 import io.cairn.operations.ScratchFile;
 import io.cairn.operations.restore.BackupFile;
 import io.cairn.restore.Backup;
 import io.cairn.spi.auth.UserRecord;
-import io.cairn.spi.internal.JsonString;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthResult;
 import io.cairn.spi.store.BackupStream;

@@ -3,11 +3,11 @@ package io.cairn.cli.kine;
 
 import static io.cairn.spi.store.Caller.LOCAL;
 
+import io.cairn.internal.JsonString;
+import io.cairn.internal.RangeRequests;
+import io.cairn.internal.RangeRequests.Flag;
 import io.cairn.operations.ProgressLine;
 import io.cairn.operations.ToolException;
-import io.cairn.spi.internal.JsonString;
-import io.cairn.spi.internal.RangeRequests;
-import io.cairn.spi.internal.RangeRequests.Flag;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValue;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.access;
 
+import io.cairn.internal.AccountLogin;
 import io.cairn.kernel.cluster.FeatureGate;
 import io.cairn.kernel.cluster.Membership;
 import io.cairn.kernel.command.Command;
@@ -11,7 +12,6 @@ import io.cairn.kernel.request.ServiceContext;
 import io.cairn.kernel.request.StoreFutures;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.AccessDirectory;
-import io.cairn.spi.auth.AccountLogin;
 import io.cairn.spi.auth.Authenticator;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.auth.LoginAuthenticator;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.admission;
 
+import io.cairn.internal.LazyLane;
 import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.index.KeyIndex;
 import io.cairn.kernel.peer.PeerCalls;
@@ -12,7 +13,6 @@ import io.cairn.kernel.request.ServiceContext;
 import io.cairn.kernel.request.StoreFutures;
 import io.cairn.kernel.request.WaitingRequests;
 import io.cairn.spi.environment.ThreadSafe;
-import io.cairn.spi.internal.LazyLane;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.DeleteRequest;

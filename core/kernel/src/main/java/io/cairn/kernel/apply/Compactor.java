@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.apply;
 
+import io.cairn.internal.Scale;
 import io.cairn.kernel.index.IndexCompaction;
 import io.cairn.kernel.state.EngineFlusher;
 import io.cairn.kernel.state.RevisionPins;
@@ -9,7 +10,6 @@ import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.metrics.MetricSink;
 import java.util.ArrayList;
 import java.util.List;

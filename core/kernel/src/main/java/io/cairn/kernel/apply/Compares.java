@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.apply;
 
+import io.cairn.internal.Scale;
 import io.cairn.kernel.index.IndexCursor;
 import io.cairn.kernel.index.IndexReader;
 import io.cairn.kernel.index.KeyRecord;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Compare;
 import io.cairn.spi.store.KeyValueFormat;

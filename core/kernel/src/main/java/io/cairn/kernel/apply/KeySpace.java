@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.apply;
 
+import io.cairn.internal.InvariantViolation;
+import io.cairn.internal.Scale;
 import io.cairn.kernel.index.IndexCursor;
 import io.cairn.kernel.index.IndexReader;
 import io.cairn.kernel.index.IndexWriter;
@@ -12,9 +14,7 @@ import io.cairn.kernel.records.RecentLog;
 import io.cairn.kernel.records.RecentView;
 import io.cairn.kernel.state.EngineFlusher;
 import io.cairn.kernel.state.RecordReader;
-import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;

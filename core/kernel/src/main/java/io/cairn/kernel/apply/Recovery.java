@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.apply;
 
+import io.cairn.internal.InvariantViolation;
 import io.cairn.kernel.index.IndexLoader;
 import io.cairn.kernel.index.IndexRoot;
 import io.cairn.kernel.index.KeyIndex;
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.kernel.state.EngineFlusher;
 import io.cairn.kernel.state.Tables;
-import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.storage.Cursor;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.apply;
 
+import io.cairn.internal.InvariantViolation;
+import io.cairn.internal.Probe;
 import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.command.Command;
@@ -31,9 +33,7 @@ import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.consensus.SnapshotSink;
 import io.cairn.spi.consensus.SnapshotSource;
 import io.cairn.spi.consensus.StateMachine;
-import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.Probe;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageView;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.apply;
 
+import io.cairn.internal.InvariantViolation;
 import io.cairn.kernel.range.RangeReader;
-import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.DeleteRequest;
 import io.cairn.spi.store.Operation;

@@ -5,13 +5,13 @@ import static io.cairn.spi.environment.EventLog.field;
 import static io.cairn.spi.plugin.HealthCheck.Severity.FAILURE;
 import static io.cairn.spi.plugin.HealthCheck.Severity.WARNING;
 
+import io.cairn.internal.LazyLane;
 import io.cairn.kernel.cluster.Takeover;
 import io.cairn.kernel.request.Availability;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.EventLog.Level;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Scheduler;
-import io.cairn.spi.internal.LazyLane;
 import io.cairn.spi.plugin.HealthCheck;
 import java.util.List;
 

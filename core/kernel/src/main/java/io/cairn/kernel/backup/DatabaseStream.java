@@ -3,8 +3,8 @@ package io.cairn.kernel.backup;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.internal.InvariantViolation;
 import io.cairn.spi.environment.EventLog;
-import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.storage.StorageView;

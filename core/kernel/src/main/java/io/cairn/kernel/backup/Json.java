@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.backup;
 
+import io.cairn.internal.JsonString;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.JsonString;
 import io.cairn.spi.store.Bytes;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -3,9 +3,9 @@ package io.cairn.kernel.cluster;
 
 import io.cairn.kernel.command.FeatureLevel;
 import io.cairn.spi.consensus.ForcibleConsensus.Position;
-import io.cairn.spi.internal.FieldReader;
-import io.cairn.spi.internal.FieldWriter;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.FieldReader;
+import io.cairn.spi.store.FieldWriter;
 import io.cairn.spi.store.Member;
 import java.util.List;
 import java.util.Map;

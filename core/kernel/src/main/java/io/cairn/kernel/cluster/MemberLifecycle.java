@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.cluster;
 
+import io.cairn.internal.ApiVersion;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.command.Feature;
 import io.cairn.kernel.options.KernelOptions;
@@ -9,7 +10,6 @@ import io.cairn.spi.consensus.ForcibleConsensus;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.network.MemberNetwork;
 import io.cairn.spi.network.PeerNetwork;
-import io.cairn.spi.store.ApiVersion;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

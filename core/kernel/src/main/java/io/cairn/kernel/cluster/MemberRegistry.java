@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.cluster;
 
+import io.cairn.internal.InvariantViolation;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.command.FeatureLevel;
 import io.cairn.kernel.state.StoredRows;
 import io.cairn.kernel.state.Tables;
 import io.cairn.spi.consensus.ConfigurationChange;
-import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.Mutation;

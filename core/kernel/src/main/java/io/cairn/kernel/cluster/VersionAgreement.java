@@ -3,6 +3,7 @@ package io.cairn.kernel.cluster;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.internal.ApiVersion;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.request.Proposer;
@@ -10,7 +11,6 @@ import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
-import io.cairn.spi.store.ApiVersion;
 import org.jspecify.annotations.Nullable;
 
 /** Sets the cluster's API version while this member is the leader. */

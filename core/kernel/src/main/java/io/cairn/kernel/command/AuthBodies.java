@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.command;
 
-import io.cairn.spi.auth.AccountLogin;
+import io.cairn.internal.AccountLogin;
 import io.cairn.spi.auth.PasswordCheck.Account;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthRequest.Permission;

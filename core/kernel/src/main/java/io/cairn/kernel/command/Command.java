@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.command;
 
+import io.cairn.internal.AccountLogin;
 import io.cairn.spi.auth.AccessView;
-import io.cairn.spi.auth.AccountLogin;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthResult;

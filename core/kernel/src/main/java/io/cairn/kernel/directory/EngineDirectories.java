@@ -5,8 +5,8 @@ import static io.cairn.kernel.directory.EngineListing.COMPLETE;
 import static io.cairn.kernel.directory.EngineListing.DIRECTORY;
 import static io.cairn.kernel.directory.EngineListing.directory;
 
+import io.cairn.internal.InvariantViolation;
 import io.cairn.spi.environment.Disk;
-import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.directory;
 
+import io.cairn.internal.InvariantViolation;
 import io.cairn.spi.environment.Disk;
-import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;

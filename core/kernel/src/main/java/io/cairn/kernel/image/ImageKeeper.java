@@ -3,6 +3,7 @@ package io.cairn.kernel.image;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.internal.Scale;
 import io.cairn.kernel.directory.EngineHome;
 import io.cairn.kernel.directory.ImageLocation;
 import io.cairn.kernel.state.EngineFlusher;
@@ -16,7 +17,6 @@ import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageView;
 import java.io.IOException;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.image;
 
+import io.cairn.internal.Scale;
 import io.cairn.kernel.directory.ImageLocation;
 import io.cairn.kernel.index.IndexView;
 import io.cairn.kernel.index.LeafEncoder;
@@ -10,7 +11,6 @@ import io.cairn.kernel.state.StateStore;
 import io.cairn.kernel.state.StoredNumbers;
 import io.cairn.spi.environment.DiskFile;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.storage.StorageView;
 import java.io.IOException;
 import java.nio.ByteBuffer;

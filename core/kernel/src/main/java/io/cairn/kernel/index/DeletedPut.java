@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.index;
 
-import io.cairn.spi.internal.Scale;
+import io.cairn.internal.Scale;
 import org.jspecify.annotations.Nullable;
 
 /**

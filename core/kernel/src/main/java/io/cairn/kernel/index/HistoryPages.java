@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.index;
 
-import io.cairn.spi.environment.InvariantViolation;
+import io.cairn.internal.InvariantViolation;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 

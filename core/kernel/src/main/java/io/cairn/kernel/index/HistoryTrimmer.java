@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.index;
 
+import io.cairn.internal.Scale;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.Scale;
 
 /** Compacts the index of a tool that replays a history, so that its memory follows the state. */
 @OnLane("caller")

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.index;
 
+import io.cairn.internal.InvariantViolation;
 import io.cairn.kernel.records.RevisionKey;
-import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;

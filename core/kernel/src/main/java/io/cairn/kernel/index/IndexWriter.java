@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.index;
 
-import io.cairn.spi.environment.InvariantViolation;
+import io.cairn.internal.InvariantViolation;
+import io.cairn.internal.Scale;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import java.util.List;

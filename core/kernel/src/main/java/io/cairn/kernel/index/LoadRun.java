@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.index;
 
-import io.cairn.spi.internal.Scale;
+import io.cairn.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyValue;
 import java.lang.invoke.MethodHandles;

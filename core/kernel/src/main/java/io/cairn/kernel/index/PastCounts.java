@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.index;
 
+import io.cairn.internal.Scale;
 import io.cairn.spi.environment.ThreadSafe;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import java.util.concurrent.atomic.AtomicInteger;

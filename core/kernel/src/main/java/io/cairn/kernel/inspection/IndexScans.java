@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.inspection;
 
+import io.cairn.internal.LazyLane;
 import io.cairn.kernel.request.StoreFutures;
 import io.cairn.kernel.state.StatePublisher;
 import io.cairn.kernel.state.StateView;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
-import io.cairn.spi.internal.LazyLane;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.kv;
 
+import io.cairn.internal.coordination.Withdrawal;
 import io.cairn.kernel.admission.WriteAdmission;
 import io.cairn.kernel.apply.Compactor;
 import io.cairn.kernel.command.Command;
@@ -23,7 +24,6 @@ import io.cairn.kernel.state.RevisionPins;
 import io.cairn.kernel.state.StateView;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.environment.ThreadSafe;
-import io.cairn.spi.internal.coordination.Withdrawal;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.CompactRequest;

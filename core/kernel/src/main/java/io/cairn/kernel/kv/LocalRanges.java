@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.kv;
 
+import io.cairn.internal.Scale;
 import io.cairn.kernel.index.IndexReader;
 import io.cairn.kernel.range.RangeReader;
 import io.cairn.kernel.state.StateView;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.RangeResult;
 import io.cairn.spi.store.ResponseHeader;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.kv;
 
+import io.cairn.internal.Scale;
 import io.cairn.kernel.index.IndexReader;
 import io.cairn.kernel.range.RangeReader;
 import io.cairn.kernel.range.RecordSource;
@@ -8,7 +9,6 @@ import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.state.RevisionPins;
 import io.cairn.kernel.state.StateView;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.kv;
 
+import io.cairn.internal.Scale;
 import io.cairn.kernel.range.RecordSource;
 import io.cairn.kernel.request.StoreFutures;
 import io.cairn.kernel.state.ReadLanes;
@@ -11,7 +12,6 @@ import io.cairn.kernel.state.StateView;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.EventLog.Level;
 import io.cairn.spi.environment.ThreadSafe;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;

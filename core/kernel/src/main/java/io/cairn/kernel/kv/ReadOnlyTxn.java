@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.kv;
 
+import io.cairn.internal.InvariantViolation;
+import io.cairn.internal.Scale;
 import io.cairn.kernel.apply.Compares;
 import io.cairn.kernel.index.IndexReader;
 import io.cairn.kernel.range.RangeReader;
 import io.cairn.kernel.state.StateView;
-import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Compare;
 import io.cairn.spi.store.Operation;

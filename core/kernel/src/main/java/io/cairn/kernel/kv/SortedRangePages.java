@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.kv;
 
+import io.cairn.internal.Scale;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.LongRangeResult;
 import io.cairn.spi.store.RangeResult;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.lease;
 
+import io.cairn.internal.Scale;
 import io.cairn.kernel.command.Command.LeaseCheckpoint;
 import io.cairn.kernel.command.Command.LeaseCheckpoint.Remaining;
 import io.cairn.kernel.command.Command.LeaseRevoke;
 import io.cairn.kernel.lease.LeaseRegistry.Lease;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.internal.Scale;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

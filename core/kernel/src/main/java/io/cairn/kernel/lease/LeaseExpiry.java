@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.lease;
 
+import io.cairn.internal.Probe;
+import io.cairn.internal.Scale;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.request.Proposer;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Scheduler;
-import io.cairn.spi.internal.Probe;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.HeaderResult;
 import java.util.ArrayDeque;
 import java.util.List;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.lease;
 
+import io.cairn.internal.Probe;
 import io.cairn.kernel.admission.WriteAdmission;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.lease.LeaseRegistry.Lease;
@@ -26,7 +27,6 @@ import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.internal.Probe;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;

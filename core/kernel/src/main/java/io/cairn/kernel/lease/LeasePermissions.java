@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.lease;
 
+import io.cairn.internal.Scale;
 import io.cairn.spi.auth.Access;
 import io.cairn.spi.auth.AccessView;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.environment.ThreadSafe;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.Reason;

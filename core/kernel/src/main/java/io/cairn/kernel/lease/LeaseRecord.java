@@ -3,9 +3,9 @@ package io.cairn.kernel.lease;
 
 import io.cairn.kernel.lease.LeaseRegistry.Lease;
 import io.cairn.kernel.state.Tables;
-import io.cairn.spi.internal.FieldWriter;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.FieldWriter;
 import io.cairn.spi.store.WireCursor;
 import java.nio.ByteBuffer;
 

@@ -3,6 +3,7 @@ package io.cairn.kernel.maintenance;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.internal.Scale;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.options.KernelOptions.Retention;
 import io.cairn.kernel.request.MemberStatus;
@@ -14,7 +15,6 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.CompactRequest;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;

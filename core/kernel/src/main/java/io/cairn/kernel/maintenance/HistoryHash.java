@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.maintenance;
 
+import io.cairn.internal.Scale;
 import io.cairn.kernel.index.IndexView;
 import io.cairn.kernel.maintenance.HistoryHash.Outcome;
 import io.cairn.kernel.records.RecordFormat;
@@ -8,7 +9,6 @@ import io.cairn.kernel.records.RevisionKey;
 import io.cairn.kernel.state.StoredNumbers;
 import io.cairn.kernel.state.Tables;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.store.Bytes;

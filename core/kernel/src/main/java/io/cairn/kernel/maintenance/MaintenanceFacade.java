@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.maintenance;
 
+import io.cairn.internal.LazyLane;
 import io.cairn.kernel.admission.SpaceAccount;
 import io.cairn.kernel.admission.WriteAdmission;
 import io.cairn.kernel.cluster.AlarmRegistry;
@@ -21,7 +22,6 @@ import io.cairn.kernel.state.StateView;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.ThreadSafe;
-import io.cairn.spi.internal.LazyLane;
 import io.cairn.spi.storage.StorageSize;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.BackupStream;

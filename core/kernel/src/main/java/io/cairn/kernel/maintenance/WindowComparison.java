@@ -3,6 +3,7 @@ package io.cairn.kernel.maintenance;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.internal.Scale;
 import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.command.Command;
@@ -13,7 +14,6 @@ import io.cairn.kernel.records.RevisionKey;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.kernel.state.State;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.store.Alarm;

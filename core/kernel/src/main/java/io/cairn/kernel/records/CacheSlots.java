@@ -3,7 +3,7 @@ package io.cairn.kernel.records;
 
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
-import io.cairn.spi.internal.Scale;
+import io.cairn.internal.Scale;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.VarHandle;

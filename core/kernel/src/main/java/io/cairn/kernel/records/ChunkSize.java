@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.records;
 
-import io.cairn.spi.internal.Scale;
+import io.cairn.internal.Scale;
 
 /**
  * The lengths of the arrays that hold records.

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.records;
 
+import io.cairn.internal.Scale;
 import io.cairn.kernel.options.SpareMemory;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;

@@ -3,13 +3,13 @@ package io.cairn.kernel.repair;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.internal.Scale;
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.kernel.state.FlushedEngine;
 import io.cairn.kernel.state.Tables;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.storage.Cursor;

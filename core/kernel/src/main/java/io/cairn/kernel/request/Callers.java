@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.request;
 
+import io.cairn.internal.VerifiedCaller;
+import io.cairn.internal.coordination.WaitingCall;
+import io.cairn.internal.coordination.Withdrawal;
 import io.cairn.spi.auth.Access;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.AccessView;
 import io.cairn.spi.auth.Authenticator;
 import io.cairn.spi.auth.Identity;
-import io.cairn.spi.auth.VerifiedCaller;
 import io.cairn.spi.environment.ThreadSafe;
-import io.cairn.spi.internal.coordination.WaitingCall;
-import io.cairn.spi.internal.coordination.Withdrawal;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;

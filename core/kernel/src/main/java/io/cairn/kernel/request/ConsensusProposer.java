@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.request;
 
+import io.cairn.internal.LateResultListener;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.command.CommandCodec;
 import io.cairn.kernel.metrics.RequestMetrics;
@@ -13,7 +14,6 @@ import io.cairn.spi.consensus.DropReason;
 import io.cairn.spi.consensus.Proposal;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.internal.coordination.WaitingCall;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
@@ -113,7 +113,7 @@ public final class ConsensusProposer implements Proposer {
             timeoutClassifier,
             metrics);
     observer.proposing(requestId, pending);
-    if (caller.call() instanceof WaitingCall) {
+    if (caller.call() instanceof LateResultListener) {
       memberStatus.timedOutWrites().track(requestId, pending);
     }
     return send(pending, consensus::propose);

@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.request;
 
+import io.cairn.internal.InvariantViolation;
+import io.cairn.internal.LateResultListener;
 import io.cairn.spi.consensus.DropReason;
 import io.cairn.spi.consensus.Proposal;
-import io.cairn.spi.environment.InvariantViolation;
-import io.cairn.spi.internal.coordination.WaitingCall;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
-import io.cairn.spi.store.TxnResult;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -89,8 +88,8 @@ public class PendingResult<R> extends CompletableFuture<R> implements Proposal {
       case null -> throw new InvariantViolation("a proposal was applied without an outcome");
       case StoreException refusal -> completeExceptionally(refusal);
       default -> {
-        if (!complete((R) kept) && call instanceof WaitingCall wait) {
-          wait.appliedLate((TxnResult) kept);
+        if (!complete((R) kept) && call instanceof LateResultListener listener) {
+          listener.appliedLate(kept);
         }
       }
     }

@@ -10,9 +10,8 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the writes of contenders that have timed out. Consensus has forgotten such a proposal,
- * but may still commit its entry (C3). The contender must then learn the result, to withdraw its
- * key.
+ * Remembers the writes that have timed out, if their call listens for late results. Consensus has
+ * forgotten such a proposal, but may still commit its entry (C3).
  */
 @ThreadSafe
 public final class TimedOutWrites {

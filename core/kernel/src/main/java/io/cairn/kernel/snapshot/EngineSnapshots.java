@@ -3,6 +3,8 @@ package io.cairn.kernel.snapshot;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.internal.InvariantViolation;
+import io.cairn.internal.Scale;
 import io.cairn.kernel.apply.ReceivedState;
 import io.cairn.kernel.apply.ReplicatedState;
 import io.cairn.kernel.apply.Snapshots;
@@ -14,10 +16,8 @@ import io.cairn.kernel.state.StoreRetirement;
 import io.cairn.spi.consensus.SnapshotSink;
 import io.cairn.spi.consensus.SnapshotSource;
 import io.cairn.spi.environment.EventLog;
-import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.store.Bytes;

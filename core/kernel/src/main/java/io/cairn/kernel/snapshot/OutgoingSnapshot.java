@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.snapshot;
 
+import io.cairn.internal.Scale;
 import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.records.RecordFormat;
 import io.cairn.kernel.records.RevisionKey;
@@ -10,7 +11,6 @@ import io.cairn.kernel.state.Tables;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.SnapshotSource;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageView;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.snapshot;
 
+import io.cairn.internal.Scale;
 import io.cairn.kernel.apply.ReceivedState;
 import io.cairn.kernel.apply.Recovery;
 import io.cairn.kernel.apply.ReplicatedState;
@@ -11,7 +12,6 @@ import io.cairn.kernel.lease.LeaseRegistry;
 import io.cairn.kernel.state.StateStore;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.store.Bytes;

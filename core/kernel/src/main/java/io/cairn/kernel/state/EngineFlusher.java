@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.state;
 
+import io.cairn.internal.InvariantViolation;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.records.RecentCursor;
 import io.cairn.kernel.records.RecentLog;
 import io.cairn.kernel.records.RecentView;
 import io.cairn.kernel.records.RecordCache;
-import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Scheduler;

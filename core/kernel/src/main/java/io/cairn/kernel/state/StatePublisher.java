@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.state;
 
+import io.cairn.internal.Scale;
 import io.cairn.spi.environment.ThreadSafe;
-import io.cairn.spi.internal.Scale;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

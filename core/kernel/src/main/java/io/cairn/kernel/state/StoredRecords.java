@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.state;
 
+import io.cairn.internal.Scale;
 import io.cairn.kernel.records.RecordCache;
 import io.cairn.kernel.records.RecordFormat;
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.spi.environment.ThreadSafe;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageView;

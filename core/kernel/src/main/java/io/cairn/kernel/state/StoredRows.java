@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.state;
 
-import io.cairn.spi.environment.InvariantViolation;
+import io.cairn.internal.InvariantViolation;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.Table;
 import java.nio.BufferUnderflowException;

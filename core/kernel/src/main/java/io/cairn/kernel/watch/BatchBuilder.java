@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.watch;
 
+import io.cairn.internal.Scale;
 import io.cairn.kernel.records.EventRuns;
 import io.cairn.kernel.request.MemberStatus;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.watch;
 
+import io.cairn.internal.Scale;
 import io.cairn.kernel.state.FlushedEngine;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Reason;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.watch;
 
+import io.cairn.internal.Scale;
 import io.cairn.kernel.index.IndexView;
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.KeyRange;
 import java.util.LinkedHashMap;
 import java.util.List;

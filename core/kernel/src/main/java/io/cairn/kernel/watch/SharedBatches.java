@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.watch;
 
+import io.cairn.internal.Scale;
 import io.cairn.kernel.watch.CatchUp.Reading;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import java.util.ArrayDeque;
 import java.util.List;

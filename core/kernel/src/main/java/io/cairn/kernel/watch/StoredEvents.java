@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.watch;
 
+import io.cairn.internal.Scale;
 import io.cairn.kernel.records.RecordFormat;
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.kernel.state.StatePublisher;
 import io.cairn.kernel.state.StateView;
 import io.cairn.kernel.state.Tables;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;

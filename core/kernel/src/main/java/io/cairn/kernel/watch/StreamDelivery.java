@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.watch;
 
+import io.cairn.internal.Scale;
 import io.cairn.kernel.request.Availability;
 import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.state.State;
@@ -8,7 +9,6 @@ import io.cairn.kernel.state.StatePublisher;
 import io.cairn.kernel.watch.StreamInbox.PendingEvents;
 import io.cairn.spi.auth.AccessView;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.ResponseHeader;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.watch;
 
+import io.cairn.internal.VerifiedCaller;
 import io.cairn.kernel.request.Callers;
 import io.cairn.spi.auth.Access;
 import io.cairn.spi.auth.AccessView;
 import io.cairn.spi.auth.Identity;
-import io.cairn.spi.auth.VerifiedCaller;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.watch;
 
-import io.cairn.spi.internal.Scale;
+import io.cairn.internal.Scale;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.WatchRequest;
 import org.jspecify.annotations.Nullable;

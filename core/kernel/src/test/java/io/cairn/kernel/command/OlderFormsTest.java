@@ -3,8 +3,8 @@ package io.cairn.kernel.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.internal.AccountLogin;
 import io.cairn.kernel.command.Command.LeaseCheckpoint;
-import io.cairn.spi.auth.AccountLogin;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.auth.PasswordCheck.Account;
 import io.cairn.spi.store.Bytes;

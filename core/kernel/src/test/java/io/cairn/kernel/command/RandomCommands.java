@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.command;
 
+import io.cairn.internal.AccountLogin;
 import io.cairn.kernel.command.Command.AlarmCommand;
 import io.cairn.kernel.command.Command.Auth;
 import io.cairn.kernel.command.Command.ClusterVersion;
@@ -14,7 +15,6 @@ import io.cairn.kernel.command.Command.MemberAttributes;
 import io.cairn.kernel.command.Command.Put;
 import io.cairn.kernel.command.Command.RaiseLevel;
 import io.cairn.kernel.command.Command.Txn;
-import io.cairn.spi.auth.AccountLogin;
 import io.cairn.spi.auth.PasswordCheck.Account;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.AuthRequest;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.image;
 
+import io.cairn.internal.Scale;
 import io.cairn.kernel.directory.EngineDirectories;
 import io.cairn.kernel.directory.ImageLocation;
 import io.cairn.kernel.directory.MemberDirectory;
@@ -8,7 +9,6 @@ import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.snapshot.TestMember;
 import io.cairn.kernel.virtual.CrashingEngine;
 import io.cairn.kernel.virtual.InlineConsensus;
-import io.cairn.spi.internal.Scale;
 import io.cairn.virtualtime.VirtualDisk;
 import io.cairn.virtualtime.VirtualTime;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.cairn.kernel.index;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.spi.environment.InvariantViolation;
+import io.cairn.internal.InvariantViolation;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import java.util.ArrayList;

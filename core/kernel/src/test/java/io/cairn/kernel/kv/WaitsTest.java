@@ -3,6 +3,9 @@ package io.cairn.kernel.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.internal.coordination.Elections;
+import io.cairn.internal.coordination.LeaderChanges;
+import io.cairn.internal.coordination.Locks;
 import io.cairn.kernel.command.FeatureLevel;
 import io.cairn.kernel.virtual.KernelWorld;
 import io.cairn.kernel.virtual.NamedCallers;
@@ -11,9 +14,6 @@ import io.cairn.spi.auth.AccessView;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.auth.LoginAuthenticator;
 import io.cairn.spi.consensus.DropReason;
-import io.cairn.spi.internal.coordination.Elections;
-import io.cairn.spi.internal.coordination.LeaderChanges;
-import io.cairn.spi.internal.coordination.Locks;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthRequest.Permission;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.lease;
 
+import io.cairn.internal.Probe;
 import io.cairn.kernel.admission.SpaceAccount;
 import io.cairn.kernel.admission.WriteAdmission;
 import io.cairn.kernel.cluster.AlarmRegistry;
@@ -32,7 +33,6 @@ import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.consensus.Proposal;
 import io.cairn.spi.consensus.QuorumConsensus;
 import io.cairn.spi.consensus.StateMachine;
-import io.cairn.spi.internal.Probe;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;

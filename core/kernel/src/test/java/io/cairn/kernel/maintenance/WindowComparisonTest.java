@@ -3,6 +3,7 @@ package io.cairn.kernel.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.internal.Scale;
 import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.snapshot.KernelCluster;
 import io.cairn.kernel.snapshot.TestMember;
@@ -10,7 +11,6 @@ import io.cairn.kernel.virtual.CrashingEngine;
 import io.cairn.kernel.virtual.MemoryEngines;
 import io.cairn.kernel.virtual.Metrics;
 import io.cairn.spi.consensus.Leadership;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import java.util.List;

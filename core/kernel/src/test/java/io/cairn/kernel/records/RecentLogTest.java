@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cairn.spi.environment.InvariantViolation;
+import io.cairn.internal.InvariantViolation;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.EventFormat;
 import io.cairn.spi.store.KeyValue;

@@ -2,6 +2,7 @@
 package io.cairn.kernel.snapshot;
 
 import io.cairn.environment.SplitMixRng;
+import io.cairn.internal.Probe;
 import io.cairn.kernel.Kernel;
 import io.cairn.kernel.directory.EngineHome;
 import io.cairn.kernel.options.KernelOptions;
@@ -20,7 +21,6 @@ import io.cairn.spi.consensus.SnapshotSource;
 import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
-import io.cairn.spi.internal.Probe;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;

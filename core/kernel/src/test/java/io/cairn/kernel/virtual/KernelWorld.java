@@ -4,6 +4,7 @@ package io.cairn.kernel.virtual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.environment.SplitMixRng;
+import io.cairn.internal.Probe;
 import io.cairn.kernel.Kernel;
 import io.cairn.kernel.cluster.JoinMode;
 import io.cairn.kernel.command.Command;
@@ -14,7 +15,6 @@ import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.Authenticator;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.environment.EventLog;
-import io.cairn.spi.internal.Probe;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;

@@ -2,10 +2,10 @@
 package io.cairn.operations.undo;
 
 import io.cairn.archive.replay.HistoryVisitor;
+import io.cairn.internal.RangeRequests;
+import io.cairn.internal.RangeRequests.Flag;
 import io.cairn.operations.Responses;
 import io.cairn.operations.ToolException;
-import io.cairn.spi.internal.RangeRequests;
-import io.cairn.spi.internal.RangeRequests.Flag;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValue;

@@ -3,13 +3,13 @@ package io.cairn.restore.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.internal.Scale;
 import io.cairn.kernel.directory.EngineSwap;
 import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.state.Tables;
 import io.cairn.kernel.virtual.CrashingEngine;
 import io.cairn.kernel.virtual.FaultyHome;
-import io.cairn.spi.internal.Scale;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.store.Bytes;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.server.audit;
 
+import io.cairn.internal.ConsoleSessions;
 import io.cairn.server.audit.Recorder.What;
 import io.cairn.server.requests.StoreCall;
 import io.cairn.server.requests.StoreHook;
 import io.cairn.spi.auth.AccessPlugin;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.internal.ConsoleSessions;
 import io.cairn.spi.route.RouteResponse;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthRequest.Permission;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.server.audit;
 
+import io.cairn.internal.VerifiedCaller;
+import io.cairn.internal.coordination.WaitingCall;
 import io.cairn.kernel.request.StoreFutures;
 import io.cairn.server.audit.AuditLog.Priority;
 import io.cairn.server.audit.AuditRecord.Detail;
@@ -9,10 +11,8 @@ import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.AccessView;
 import io.cairn.spi.auth.Authenticator;
 import io.cairn.spi.auth.Identity;
-import io.cairn.spi.auth.VerifiedCaller;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.internal.coordination.WaitingCall;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.StoreException;

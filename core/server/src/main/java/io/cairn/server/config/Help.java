@@ -2,11 +2,11 @@
 package io.cairn.server.config;
 
 import io.cairn.environment.Release;
+import io.cairn.internal.ApiVersion;
 import io.cairn.server.option.OptionSection;
 import io.cairn.server.plugins.Installed;
 import io.cairn.server.plugins.Plugins;
 import io.cairn.spi.plugin.Option;
-import io.cairn.spi.store.ApiVersion;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;

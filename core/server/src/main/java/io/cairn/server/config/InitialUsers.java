@@ -3,11 +3,11 @@ package io.cairn.server.config;
 
 import io.cairn.distribution.config.ConfigException;
 import io.cairn.environment.TypedText;
+import io.cairn.internal.SecretFile;
 import io.cairn.server.option.Flag;
 import io.cairn.server.option.OptionSection;
 import io.cairn.server.option.Setting;
 import io.cairn.spi.auth.LoginAuthenticator;
-import io.cairn.spi.internal.SecretFile;
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.Protection;
 import io.cairn.spi.plugin.Settings;

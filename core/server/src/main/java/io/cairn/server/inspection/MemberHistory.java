@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.server.inspection;
 
+import io.cairn.internal.RangeRequests;
 import io.cairn.kernel.inspection.RevisionClock;
 import io.cairn.operations.Responses;
 import io.cairn.operations.ToolException;
 import io.cairn.operations.undo.ClusterHistory;
 import io.cairn.operations.undo.HistoryTimes;
 import io.cairn.operations.undo.Selection;
-import io.cairn.spi.internal.RangeRequests;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.EventFormat;

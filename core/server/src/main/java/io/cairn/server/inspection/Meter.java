@@ -4,6 +4,7 @@ package io.cairn.server.inspection;
 import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.environment.Printable;
+import io.cairn.internal.JsonString;
 import io.cairn.kernel.request.StoreFutures;
 import io.cairn.operations.inspection.Load;
 import io.cairn.server.requests.PacedCalls;
@@ -15,7 +16,6 @@ import io.cairn.spi.auth.Identity;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.internal.JsonString;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.DeleteResult;

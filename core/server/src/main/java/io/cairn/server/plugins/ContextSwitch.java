@@ -117,7 +117,7 @@ final class ContextSwitch {
     List<Class<?>> shared = supertypes(type).distinct().filter(this::isSharedInterface).toList();
     return new Shape(
         shared,
-        shared.stream().anyMatch(each -> PluginLoader.isSpi(each.getName())),
+        shared.stream().anyMatch(each -> PluginLoader.isProvided(each.getName())),
         // The backend below a decorator must open its engine with its own loader.
         shared.stream().anyMatch(SERVICES::contains) || shared.contains(StorageBackend.class));
   }
@@ -137,7 +137,7 @@ final class ContextSwitch {
         && type.getModule().isExported(type.getPackageName())
         && (owner == null
             || owner.equals(ClassLoader.getPlatformClassLoader())
-            || PluginLoader.isSpi(type.getName())
+            || PluginLoader.isProvided(type.getName())
             || (owner instanceof PluginLoader && !owner.equals(classes)));
   }
 

@@ -77,7 +77,7 @@ final class MissingClass {
   }
 
   private static String remedy(String className) {
-    if (PluginLoader.isSpi(className)) {
+    if (PluginLoader.isProvided(className)) {
       return ", which this version of Cairn lacks; use a build of the plugin for this version";
     }
     return findModule(className)

@@ -205,7 +205,7 @@ final class PluginDirectory {
     private static boolean isLoadable(String file) {
       return file.endsWith(".class")
           && !file.endsWith("-info.class")
-          && !PluginLoader.isSpi(file.replace('/', '.'));
+          && !PluginLoader.isProvided(file.replace('/', '.'));
     }
   }
 }

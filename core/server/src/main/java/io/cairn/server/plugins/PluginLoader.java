@@ -42,8 +42,9 @@ final class PluginLoader extends URLClassLoader {
     this.shared = shared;
   }
 
-  static boolean isSpi(String className) {
-    return className.startsWith("io.cairn.spi.");
+  /** Whether plugins get a class from the server: the SPI, and what Cairn's own plugins share. */
+  static boolean isProvided(String className) {
+    return className.startsWith("io.cairn.spi.") || className.startsWith("io.cairn.internal.");
   }
 
   /** Creates the plugins that one of this loader's jars lists. */
@@ -85,7 +86,7 @@ final class PluginLoader extends URLClassLoader {
 
   @Override
   protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-    if (isSpi(name)) {
+    if (isProvided(name)) {
       return Plugin.class.getClassLoader().loadClass(name);
     }
     try {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.server.requests;
 
+import io.cairn.internal.coordination.Withdrawal;
 import io.cairn.kernel.lease.LeaseFacade;
 import io.cairn.kernel.request.Callers;
 import io.cairn.kernel.request.StoreFutures;
@@ -14,7 +15,6 @@ import io.cairn.spi.auth.UserRecord;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.interceptor.AsyncInterceptor;
 import io.cairn.spi.interceptor.Request;
-import io.cairn.spi.internal.coordination.Withdrawal;
 import io.cairn.spi.memory.MemoryCharge;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;

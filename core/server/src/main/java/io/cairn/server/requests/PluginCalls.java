@@ -3,12 +3,12 @@ package io.cairn.server.requests;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.internal.LazyLane;
 import io.cairn.server.plugins.PluginException;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.internal.LazyLane;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.plugin.Extension;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.server.requests;
 
+import io.cairn.internal.LazyLane;
 import io.cairn.kernel.Kernel;
 import io.cairn.server.plugins.Installed;
 import io.cairn.server.plugins.PluginException;
@@ -8,7 +9,6 @@ import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.interceptor.AsyncInterceptor;
-import io.cairn.spi.internal.LazyLane;
 import io.cairn.spi.metrics.MetricRegistry;
 import io.cairn.spi.route.MountedRoutes;
 import io.cairn.spi.route.Route;

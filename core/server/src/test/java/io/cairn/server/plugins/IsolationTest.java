@@ -12,6 +12,7 @@ import io.cairn.consensusraft.runtime.RaftPlugin;
 import io.cairn.distribution.Distribution;
 import io.cairn.distribution.EmbeddedServer;
 import io.cairn.distribution.StartException;
+import io.cairn.internal.coordination.Locks;
 import io.cairn.networkgrpc.GrpcNetworkPlugin;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.AccessDirectory;
@@ -70,6 +71,16 @@ final class IsolationTest {
             conflict ->
                 assertThat(conflict).contains("library.jar", "library-2.jar", "Library.class"),
             ignored -> assertThat(ignored).contains("empty"));
+  }
+
+  /** The server must recognize the calls of a lock, also if their transport is a drop-in. */
+  @Test
+  void pluginGetsTheServersOwnLocks() throws Exception {
+    jars.write(
+        "p.jar",
+        reporting("p", "Class.forName(\"%s\").hashCode()".formatted(Locks.class.getName())));
+
+    assertThat(reports()).containsExactly(Integer.toString(Locks.class.hashCode()));
   }
 
   @Test

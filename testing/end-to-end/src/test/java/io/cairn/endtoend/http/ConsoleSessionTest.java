@@ -4,7 +4,7 @@ package io.cairn.endtoend.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
-import io.cairn.spi.internal.ConsoleSessions;
+import io.cairn.internal.ConsoleSessions;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;

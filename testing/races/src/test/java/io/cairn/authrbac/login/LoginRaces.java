@@ -6,9 +6,9 @@ import static io.cairn.races.Threads.together;
 import static io.cairn.spi.store.Caller.LOCAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.internal.LazyLane;
 import io.cairn.races.RaceTest;
 import io.cairn.races.Threads;
-import io.cairn.spi.internal.LazyLane;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import java.util.function.Consumer;

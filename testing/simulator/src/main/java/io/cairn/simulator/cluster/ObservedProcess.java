@@ -2,6 +2,7 @@
 package io.cairn.simulator.cluster;
 
 import io.cairn.conformancetests.consensus.Surroundings;
+import io.cairn.internal.Scale;
 import io.cairn.kernel.Kernel;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.member.ConsensusSource;
@@ -15,7 +16,6 @@ import io.cairn.simulator.environment.SimulatedNetwork;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
-import io.cairn.spi.internal.Scale;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.simulator.command;
 
+import io.cairn.internal.InvariantViolation;
 import io.cairn.simulator.check.Checks;
 import io.cairn.simulator.cluster.SimulatedCluster;
 import io.cairn.simulator.core.Explorer;
@@ -14,7 +15,6 @@ import io.cairn.simulator.run.Outcome;
 import io.cairn.simulator.run.Plan;
 import io.cairn.simulator.run.Swarm;
 import io.cairn.simulator.suite.Findings;
-import io.cairn.spi.environment.InvariantViolation;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;

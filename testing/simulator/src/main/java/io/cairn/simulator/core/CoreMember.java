@@ -14,7 +14,7 @@ import io.cairn.consensusraft.core.RaftCore;
 import io.cairn.consensusraft.core.Recovered;
 import io.cairn.consensusraft.core.Settings;
 import io.cairn.consensusraft.core.SnapshotPoint;
-import io.cairn.spi.environment.InvariantViolation;
+import io.cairn.internal.InvariantViolation;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.store.Bytes;
 import java.util.ArrayDeque;

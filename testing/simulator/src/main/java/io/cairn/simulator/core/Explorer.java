@@ -10,7 +10,7 @@ import static io.cairn.simulator.core.Explorer.Scarce.READ;
 import static io.cairn.simulator.core.Explorer.Scarce.REPEAT;
 import static io.cairn.simulator.core.Explorer.Scarce.TIMEOUT;
 
-import io.cairn.spi.environment.InvariantViolation;
+import io.cairn.internal.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -7,7 +7,7 @@ import io.cairn.consensusraft.core.Input;
 import io.cairn.consensusraft.core.Message;
 import io.cairn.consensusraft.core.Settings;
 import io.cairn.environment.SplitMixRng;
-import io.cairn.spi.environment.InvariantViolation;
+import io.cairn.internal.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.store.Bytes;

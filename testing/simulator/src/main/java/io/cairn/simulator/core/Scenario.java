@@ -30,7 +30,7 @@ public final class Scenario {
    *
    * @return the scenario's lines, with the actual output in place of the expected output
    * @throws AssertionError if a line cannot be executed
-   * @throws io.cairn.spi.environment.InvariantViolation if an invariant breaks
+   * @throws io.cairn.internal.InvariantViolation if an invariant breaks
    */
   public static List<String> play(List<String> lines) {
     ScenarioRunner runner = new ScenarioRunner();

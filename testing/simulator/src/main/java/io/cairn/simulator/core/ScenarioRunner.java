@@ -6,7 +6,7 @@ import io.cairn.consensusraft.core.Effects;
 import io.cairn.consensusraft.core.Input;
 import io.cairn.consensusraft.core.Message;
 import io.cairn.consensusraft.core.Settings;
-import io.cairn.spi.environment.InvariantViolation;
+import io.cairn.internal.InvariantViolation;
 import io.cairn.spi.store.Bytes;
 import io.cairn.virtualtime.ZeroRng;
 import java.util.ArrayList;

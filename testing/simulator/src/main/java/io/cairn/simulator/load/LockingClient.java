@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.simulator.load;
 
+import io.cairn.internal.coordination.Elections;
+import io.cairn.internal.coordination.Elections.Term;
+import io.cairn.internal.coordination.Locks;
 import io.cairn.simulator.cluster.SimulatedCluster;
 import io.cairn.simulator.cluster.SimulatedMember;
 import io.cairn.simulator.environment.MemberLife;
 import io.cairn.simulator.history.Hold;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
-import io.cairn.spi.internal.coordination.Elections;
-import io.cairn.spi.internal.coordination.Elections.Term;
-import io.cairn.spi.internal.coordination.Locks;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.simulator.operator;
 
+import io.cairn.internal.InvariantViolation;
 import io.cairn.kernel.Kernel;
 import io.cairn.kernel.records.RecordFormat;
 import io.cairn.kernel.state.Tables;
 import io.cairn.simulator.cluster.SimulatedDirectory;
 import io.cairn.simulator.operator.Machine.Flag;
-import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.Mutation;

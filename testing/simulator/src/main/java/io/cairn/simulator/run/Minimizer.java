@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.simulator.run;
 
+import io.cairn.internal.Scale;
 import io.cairn.simulator.load.Mix;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.internal.Scale;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

@@ -2,6 +2,7 @@
 package io.cairn.simulator.run;
 
 import io.cairn.environment.SplitMixRng;
+import io.cairn.internal.Scale;
 import io.cairn.simulator.check.Violation;
 import io.cairn.simulator.cluster.CoverageCounters;
 import io.cairn.simulator.cluster.InvariantFailure;
@@ -12,7 +13,6 @@ import io.cairn.simulator.operator.Operator;
 import io.cairn.simulator.parts.Knobs;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
-import io.cairn.spi.internal.Scale;
 import io.cairn.virtualtime.EventQueue;
 import java.util.ArrayList;
 import java.util.EnumSet;

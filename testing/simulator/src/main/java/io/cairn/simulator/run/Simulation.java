@@ -2,6 +2,7 @@
 package io.cairn.simulator.run;
 
 import io.cairn.environment.SplitMixRng;
+import io.cairn.internal.InvariantViolation;
 import io.cairn.simulator.check.CancellationCheck;
 import io.cairn.simulator.check.LockCheck;
 import io.cairn.simulator.check.OrderedCheck;
@@ -25,7 +26,6 @@ import io.cairn.simulator.load.Recorder;
 import io.cairn.simulator.load.WatchingClient;
 import io.cairn.simulator.parts.Parts;
 import io.cairn.simulator.postgres.SimulatedPostgres;
-import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.store.Bytes;

@@ -2,12 +2,12 @@
 package io.cairn.simulator.run;
 
 import io.cairn.environment.SplitMixRng;
+import io.cairn.internal.Scale;
 import io.cairn.simulator.environment.Bottleneck.Excess;
 import io.cairn.simulator.load.Mix;
 import io.cairn.simulator.parts.Knobs;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
-import io.cairn.spi.internal.Scale;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;

@@ -4,11 +4,11 @@ package io.cairn.simulator.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.environment.SplitMixRng;
+import io.cairn.internal.Scale;
 import io.cairn.simulator.RunSeeds;
 import io.cairn.simulator.load.Mix;
 import io.cairn.simulator.parts.Knobs;
 import io.cairn.simulator.parts.Parts;
-import io.cairn.spi.internal.Scale;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;

@@ -3,11 +3,11 @@ package io.cairn.simulator.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.internal.Scale;
 import io.cairn.simulator.RunSeeds;
 import io.cairn.simulator.command.CairnSim;
 import io.cairn.simulator.load.Mix;
 import io.cairn.simulator.parts.Knobs;
-import io.cairn.spi.internal.Scale;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.net.URL;
