@@ -55,7 +55,7 @@
       <artifactId>cairn-junit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- compare-clients runs each of these two with only its own dependencies. -->
+    <!-- Only the crowd and the recipes use these two, so the package does not contain them. -->
     <dependency>
       <groupId>io.cairn</groupId>
       <artifactId>cairn-client</artifactId>

@@ -24,19 +24,14 @@ public final class Comparison {
   /** The measured servers: etcd if there is one, and Cairn on one or several backends. */
   private final List<Contender> contenders;
 
-  private final @Nullable Contender etcd;
   private final Settings settings;
-  final Results results = new Results();
-  final BackendResults byBackend;
+  private final Report report;
   private int turns;
 
-  Comparison(@Nullable Contender etcd, List<Contender> cairns, Settings settings) {
-    this.contenders = new ArrayList<>(Stream.ofNullable(etcd).toList());
-    this.contenders.addAll(cairns);
-    this.etcd = etcd;
+  Comparison(List<Contender> contenders, Settings settings, Report report) {
+    this.contenders = contenders;
     this.settings = settings;
-    this.byBackend =
-        new BackendResults(cairns.getFirst().name(), etcd == null ? null : etcd.name());
+    this.report = report;
   }
 
   /** Exits with 1 if a server fails, and with 2 if an option is invalid. */
@@ -73,10 +68,7 @@ public final class Comparison {
         rows,
         settings,
         (row, sample) -> {
-          if (etcd != null && contenders.size() == 2) {
-            results.add(!contender.equals(etcd), row, sample);
-          }
-          byBackend.add(contender.name(), row, sample);
+          report.add(contender.name(), row, sample);
           System.err.printf(
               Locale.ROOT,
               "%-8s %-18s %9s %s%n",
@@ -95,7 +87,7 @@ public final class Comparison {
       server.start();
       Trial.fill(server, 1_000);
       server.load(Workload.of(Operation.PUT, 64, 1_000), 0, seconds);
-      server.load(Workload.of(Operation.SGET, 256, 1_000), 0, seconds);
+      server.load(Workload.of(Operation.GET, 256, 1_000), 0, seconds);
       server.load(Workload.of(Operation.RANGE, 16, 1_000).withRange(100), 0, seconds);
       server.load(Workload.of(Operation.PUT, 16, 1_000).watchedBy(50, 4), 0, seconds);
       server.stop();

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -185,41 +186,36 @@ final class ComparisonCommand implements Callable<Integer> {
             directory);
     int rounds = within("--repetitions", repetitions, 1, 1_000);
     int startRounds = within("--starts", starts, 1, 1_000);
-    Map<String, String> circumstances = new LinkedHashMap<>();
-    circumstances.put("Date", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
-    circumstances.put(
+    Report report =
+        new Report(
+            Stream.concat(backends.stream().limit(1), Stream.ofNullable(etcd).map(Contender::name))
+                .toList());
+    report.note("Date", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
+    report.note(
         "Command",
         arguments.stream()
             .map(word ->
                 word.matches("[\\w/.,:=@%+-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
             .collect(Collectors.joining(" ", "`cairnutl benchmark ", "`")));
-    circumstances.put("Members of each server", Integer.toString(members));
-    circumstances.put("Machine", Machine.here(directory).line());
-    circumstances.put("Cairn", cairn.version());
+    report.note("Members of each server", Integer.toString(members));
+    report.note("Machine", Machine.here(directory).line());
+    report.note("Cairn", cairn.version());
     if (etcd != null) {
-      circumstances.put("etcd", etcd.version());
+      report.note("etcd", etcd.version());
     }
-    circumstances.put("Load average before the run", Machine.load());
+    report.note("Load average before the run", Machine.load());
     if (postgresUrl != null) {
       PostgresLog database = new PostgresLog(postgresUrl);
       cairn = database.under(cairn);
-      circumstances.put("Single-row commits of pgbench", database.singleRowCommits());
+      report.note("Single-row commits of pgbench", database.singleRowCommits());
     }
     List<Contender> cairns = backends.isEmpty() ? List.of(cairn) : onEach(cairn, backends);
-    Comparison comparison = new Comparison(etcd, cairns, settings);
-    comparison.run(rows, rounds, startRounds);
-    circumstances.put("Load average after the run", Machine.load());
-    Report report = new Report(circumstances, comparison.results);
-    System.out.print(
-        backends.isEmpty()
-            ? report.markdown()
-            : report.heading() + comparison.byBackend.markdown());
+    List<Contender> contenders = Stream.concat(Stream.ofNullable(etcd), cairns.stream()).toList();
+    new Comparison(contenders, settings, report).run(rows, rounds, startRounds);
+    report.note("Load average after the run", Machine.load());
+    System.out.print(report.markdown());
     if (jsonFile != null) {
-      Map<String, Object> json = report.json();
-      if (!backends.isEmpty()) {
-        json.put("backends", comparison.byBackend.json());
-      }
-      Program.writeJson(jsonFile, json);
+      Program.writeJson(jsonFile, report.json());
     }
     return 0;
   }

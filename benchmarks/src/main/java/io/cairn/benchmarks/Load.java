@@ -96,19 +96,6 @@ public final class Load implements Callable<Integer> {
       description = "Connections for the watchers (4).")
   int watchConnections = 4;
 
-  @Option(
-      names = "--compacting",
-      description = "Run compactions continuously during the measurement.")
-  boolean compacting;
-
-  @Option(
-      names = "--server-pids",
-      paramLabel = "PID,...",
-      split = Program.COMMA,
-      hideParamSyntax = true,
-      description = "Processes whose CPU and memory are measured.")
-  List<String> serverPids = List.of();
-
   @Option(names = "--json", paramLabel = "FILE", description = "Also write the figures as JSON.")
   @Nullable Path json;
 
@@ -137,7 +124,6 @@ public final class Load implements Callable<Integer> {
             endpoints(endpoints),
             workload,
             token.isEmpty() ? null : token,
-            pids(serverPids),
             text -> {
               if (!quiet) {
                 System.err.println(text);
@@ -176,8 +162,7 @@ public final class Load implements Callable<Integer> {
           within("--range-keys", rangeKeys, 1, Workload.KEYS_MAX),
           sequential,
           within("--watchers", watchers, 0, 1_000_000),
-          Math.min(watchers, within("--watch-connections", watchConnections, 1, 10_000)),
-          compacting);
+          Math.min(watchers, within("--watch-connections", watchConnections, 1, 10_000)));
     } catch (IllegalArgumentException e) {
       throw new UsageException(String.valueOf(e.getMessage()));
     }
@@ -218,16 +203,5 @@ public final class Load implements Callable<Integer> {
       throw new UsageException("option '--endpoints' is empty");
     }
     return endpoints;
-  }
-
-  private static List<Long> pids(List<String> texts) throws UsageException {
-    List<Long> pids = new ArrayList<>();
-    for (String text : texts) {
-      if (!text.matches("[0-9]{1,9}") || !Files.exists(Path.of("/proc", text))) {
-        throw new UsageException("there is no process '" + text + "'");
-      }
-      pids.add(Long.parseLong(text));
-    }
-    return pids;
   }
 }

@@ -1,84 +1,64 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.benchmarks;
 
-import io.cairn.benchmarks.Row.Unit;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
 
 /**
- * The report of a benchmark that compares Cairn with etcd.
- *
- * @param circumstances the conditions of the measurement, in order
+ * The samples of a comparison, by row and server. Each round measures every server once, back to
+ * back, so a ratio is taken within each round, before the median.
  */
-record Report(Map<String, String> circumstances, Results results) {
-  private static final String TABLE =
-      "\n| row | what | n | etcd | Cairn | ratio | p99 ratio | CPU us/request etcd / Cairn"
-          + " | CPU ratio | generator |\n|---|---|--:|--:|--:|--:|--:|--:|--:|--:|\n";
+final class Report {
+  private final List<String> baselines;
+  private final Map<String, String> circumstances = new LinkedHashMap<>();
+  private final Map<Row, Map<String, List<Sample>>> rows = new LinkedHashMap<>();
 
-  /**
-   * Formats the report as Markdown. It has a list of the benchmark conditions and a table of the
-   * results.
-   */
+  /** Creates an empty report, which divides each figure by those of the named servers. */
+  Report(List<String> baselines) {
+    this.baselines = baselines;
+  }
+
+  /** Records a condition of the measurement. */
+  void note(String name, String value) {
+    circumstances.put(name, value);
+  }
+
+  void add(String server, Row row, Sample sample) {
+    rows.computeIfAbsent(row, _ -> new LinkedHashMap<>())
+        .computeIfAbsent(server, _ -> new ArrayList<>())
+        .add(sample);
+  }
+
+  /** Returns a list of the conditions, and a table of medians. */
   String markdown() {
-    StringBuilder text = new StringBuilder(heading());
-    text.append(TABLE);
-    for (Results.Line line : results.lines()) {
-      append(text, line);
-    }
-    return text.toString();
-  }
-
-  /** Formats the conditions under which the benchmark ran, as a Markdown list. */
-  String heading() {
     StringBuilder text = new StringBuilder();
-    circumstances.forEach(
-        (name, value) -> text.append("- ").append(name).append(": ").append(value).append('\n'));
-
+    circumstances.forEach((name, value) -> text.append("- %s: %s\n".formatted(name, value)));
+    List<String> titles = new ArrayList<>(List.of("row", "what", "server", "n", "figure"));
+    baselines.forEach(name -> Collections.addAll(titles, "to " + name, "p99 to " + name));
+    titles.add("generator");
+    text.append('\n').append(line(titles));
+    text.append("|---|---|---|").repeat("--:|", titles.size() - 3).append('\n');
+    rows.forEach((row, servers) ->
+        servers.forEach((server, samples) -> text.append(line(cells(row, server, samples, servers)))));
     return text.toString();
   }
 
-  private static void append(StringBuilder text, Results.Line line) {
-    Unit unit = line.row().kind().unit();
-    boolean loaded = !Double.isNaN(line.etcdCpuMicros());
-    cells(
-        text,
-        line.row().name(),
-        line.row().kind().meaning(),
-        Integer.toString(line.samples()),
-        figure(line.etcd()) + " " + unit.label(),
-        figure(line.cairn()) + " " + unit.label(),
-        figure(line.ratio()),
-        loaded ? figure(line.p99Ratio()) : "",
-        loaded ? figure(line.etcdCpuMicros()) + " / " + figure(line.cairnCpuMicros()) : "",
-        loaded ? figure(line.cpuRatio()) : "",
-        loaded ? Math.round(line.generatorShareMax() * 100) + " %" : "");
-  }
-
-  /** The whole report, to be written as JSON. */
+  /** Returns the conditions and all samples, to be written as JSON. */
   Map<String, Object> json() {
-    Map<String, Object> lines = new LinkedHashMap<>();
-    for (Results.Line line : results.lines()) {
-      Map<String, Object> figures = new LinkedHashMap<>();
-      figures.put("unit", line.row().kind().unit().label());
-      figures.put("samples", line.samples());
-      figures.put("etcd", line.etcd());
-      figures.put("cairn", line.cairn());
-      figures.put("ratio", line.ratio());
-      if (!Double.isNaN(line.etcdCpuMicros())) {
-        figures.put("p99Ratio", line.p99Ratio());
-        figures.put("etcdCpuMicrosPerRequest", line.etcdCpuMicros());
-        figures.put("cairnCpuMicrosPerRequest", line.cairnCpuMicros());
-        figures.put("cpuRatio", line.cpuRatio());
-        figures.put("generatorCpuShareMax", line.generatorShareMax());
-      }
-      lines.put(line.row().name(), figures);
-    }
-    Map<String, Object> all = new LinkedHashMap<>();
-    all.put("circumstances", circumstances);
-    all.put("rows", lines);
-    all.put("samples", results.samples());
-    return all;
+    Map<String, Object> samples = new LinkedHashMap<>();
+    rows.forEach((row, servers) -> {
+      Map<String, Object> figures = new LinkedHashMap<>(servers);
+      figures.put("unit", row.kind().unit().label());
+      samples.put(row.name(), figures);
+    });
+    return Map.of("circumstances", circumstances, "samples", samples);
   }
 
   /** Formats a number with three significant digits, or as an integer above 1000. */
@@ -92,7 +72,35 @@ record Report(Map<String, String> circumstances, Results results) {
     return String.format(Locale.ROOT, Math.abs(value) >= 10 ? "%.1f" : "%.2f", value);
   }
 
-  private static void cells(StringBuilder text, String... cells) {
-    text.append("| ").append(String.join(" | ", cells)).append(" |\n");
+  private List<String> cells(
+      Row row, String server, List<Sample> samples, Map<String, List<Sample>> servers) {
+    List<String> cells = new ArrayList<>(List.of(row.name(), row.kind().meaning(), server));
+    cells.add(Integer.toString(samples.size()));
+    cells.add(median(samples.stream().mapToDouble(Sample::value)) + " " + row.kind().unit().label());
+    for (String baseline : baselines) {
+      List<Sample> others = servers.getOrDefault(baseline, List.of());
+      cells.add(ratio(samples, others, Sample::value));
+      cells.add(ratio(samples, others, Sample::p99Micros));
+    }
+    double share = samples.stream().mapToDouble(Sample::generatorShare).max().orElseThrow();
+    cells.add(Double.isNaN(share) ? "-" : Math.round(share * 100) + " %");
+    return cells;
+  }
+
+  private static String ratio(List<Sample> own, List<Sample> others, ToDoubleFunction<Sample> of) {
+    return median(
+        IntStream.range(0, Math.min(own.size(), others.size()))
+            .mapToDouble(i -> of.applyAsDouble(own.get(i)) / of.applyAsDouble(others.get(i))));
+  }
+
+  /** Formats the middle value, or the mean of the two middle values. */
+  private static String median(DoubleStream values) {
+    double[] sorted = values.sorted().toArray();
+    int count = sorted.length;
+    return figure(count == 0 ? Double.NaN : (sorted[(count - 1) / 2] + sorted[count / 2]) / 2);
+  }
+
+  private static String line(List<String> cells) {
+    return "| " + String.join(" | ", cells) + " |\n";
   }
 }

@@ -21,12 +21,12 @@ import java.util.stream.Collectors;
 record Row(Kind kind, int size, int inFlight) {
   /** The report rows that are measured by default on a single member. */
   static final String USUAL =
-      "start,second1:16,stop:256,put:1,put:64,put:256,txn:256,cas:256,watch100:16,get:64,"
+      "start,second1:16,stop:256,put:1,put:64,put:256,watch100:16,get:64,"
           + "range100:64,range1000:16,memory,disk,restart,cold1000:16,page500:16,slowdisk:64";
 
   /** The report rows that are measured by default on a cluster. */
   static final String OF_CLUSTERS =
-      "put:64,put:256,put:1000,allput:256,get:64,get:256,allget:64,allget:256";
+      "put:64,put:256,put:1000,get:64,get:256";
 
   private static final Pattern FORM = Pattern.compile("([a-z]+)([0-9]{0,8})(?::([0-9]{1,6}))?");
 
@@ -36,13 +36,8 @@ record Row(Kind kind, int size, int inFlight) {
     SECOND(Unit.PER_SECOND, true, true, "put, in that second after start"),
     STOP(Unit.MILLISECONDS, false, true, "longest time without a response, put"),
     PUT(Unit.PER_SECOND, false, true, "put"),
-    ALLPUT(Unit.PER_SECOND, false, true, "put, through all members"),
-    TXN(Unit.PER_SECOND, false, true, "txn with one put"),
-    CAS(Unit.PER_SECOND, false, true, "compare and swap"),
     WATCH(Unit.EVENTS_PER_SECOND, true, true, "watch, events"),
     GET(Unit.PER_SECOND, false, true, "get, linearizable"),
-    ALLGET(Unit.PER_SECOND, false, true, "get, linearizable, through all members"),
-    SGET(Unit.PER_SECOND, false, true, "get, serializable"),
     RANGE(Unit.PER_SECOND, true, true, "range, warm"),
     MEMORY(Unit.MEGABYTES, false, false, "memory with many keys"),
     DISK(Unit.MEGABYTES, false, false, "disk with many keys"),

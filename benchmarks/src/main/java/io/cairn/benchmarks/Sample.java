@@ -9,10 +9,9 @@ import io.cairn.benchmarks.load.LoadResult;
  *
  * @param value the measured value, in the unit of the row
  * @param p99Micros the 99th percentile of the request latency
- * @param cpuMicros server CPU per request
  * @param generatorShare the load generator's CPU use, as a fraction of one core
  */
-record Sample(double value, double p99Micros, double cpuMicros, double generatorShare) {
+record Sample(double value, double p99Micros, double generatorShare) {
   /** Creates a sample whose value is the number of requests per second. */
   static Sample requests(LoadResult result) {
     return of(result.perSecond(), result);
@@ -30,7 +29,7 @@ record Sample(double value, double p99Micros, double cpuMicros, double generator
 
   /** Creates a sample without latency or CPU figures, for a value such as a size. */
   static Sample plain(double value) {
-    return new Sample(value, Double.NaN, Double.NaN, Double.NaN);
+    return new Sample(value, Double.NaN, Double.NaN);
   }
 
   /**
@@ -39,6 +38,6 @@ record Sample(double value, double p99Micros, double cpuMicros, double generator
    */
   static Sample of(double value, LoadResult result) {
     return new Sample(
-        value, result.p99Micros(), result.serverCpuMicros(), result.generatorCpuShare());
+        value, result.p99Micros(), result.generatorCpuShare());
   }
 }

@@ -95,25 +95,23 @@ final class ServerProcess implements AutoCloseable {
    * refused.
    */
   LoadResult load(Workload workload, double warmSeconds, double seconds) throws IOException {
-    return load(List.of(leader().endpoint()), workload, warmSeconds, seconds);
+    return load(leader(), workload, warmSeconds, seconds);
   }
 
   /** Runs a load against one member, which need not be the leader. */
   LoadResult load(MemberProcess member, Workload workload, double warmSeconds, double seconds)
       throws IOException {
-    return load(List.of(member.endpoint()), workload, warmSeconds, seconds);
-  }
-
-  /** Runs a load that is spread evenly over all members. */
-  LoadResult loadAll(Workload workload, double warmSeconds, double seconds) throws IOException {
-    return load(
-        members.stream().map(MemberProcess::endpoint).toList(), workload, warmSeconds, seconds);
+    try (LoadGenerator generator = generator(member, workload)) {
+      return checked(generator.run(warmSeconds, seconds));
+    } catch (IOException e) {
+      throw member.failure(e.getMessage(), e);
+    }
   }
 
   /** Sends {@code count} requests. */
   LoadResult load(Workload workload, long count) throws IOException {
     MemberProcess leader = leader();
-    try (LoadGenerator generator = generator(List.of(leader.endpoint()), workload, pids())) {
+    try (LoadGenerator generator = generator(leader, workload)) {
       LoadResult result = checked(generator.runCount(count, COUNT_SECONDS_MAX));
       if (result.requests() < count) {
         throw new IOException(
@@ -159,7 +157,7 @@ final class ServerProcess implements AutoCloseable {
     while (System.nanoTime() - begun < READY_NANOS_MAX) {
       member.check();
       Workload put = Workload.of(Operation.PUT, 1, 1);
-      try (LoadGenerator generator = generator(List.of(member.endpoint()), put, List.of())) {
+      try (LoadGenerator generator = generator(member, put)) {
         LoadResult result = generator.runCount(1, PUT_SECONDS_MAX);
         if (result.requests() == 1 && result.failed() == 0) {
           return;
@@ -202,19 +200,9 @@ final class ServerProcess implements AutoCloseable {
     }
   }
 
-  private LoadResult load(
-      List<InetSocketAddress> endpoints, Workload workload, double warmSeconds, double seconds)
+  private static LoadGenerator generator(MemberProcess member, Workload workload)
       throws IOException {
-    try (LoadGenerator generator = generator(endpoints, workload, pids())) {
-      return checked(generator.run(warmSeconds, seconds));
-    } catch (IOException e) {
-      throw members.getFirst().failure(e.getMessage(), e);
-    }
-  }
-
-  private LoadGenerator generator(
-      List<InetSocketAddress> endpoints, Workload workload, List<Long> pids) throws IOException {
-    return new LoadGenerator(endpoints, workload, pids, _ -> {});
+    return new LoadGenerator(List.of(member.endpoint()), workload, null, _ -> {});
   }
 
   List<Long> pids() {

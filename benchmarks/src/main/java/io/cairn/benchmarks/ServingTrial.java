@@ -2,6 +2,7 @@
 package io.cairn.benchmarks;
 
 import io.cairn.benchmarks.Row.Kind;
+import io.cairn.benchmarks.load.LoadResult;
 import io.cairn.benchmarks.load.Workload;
 import io.cairn.benchmarks.load.Workload.Operation;
 import java.io.IOException;
@@ -16,9 +17,9 @@ import java.util.function.BiConsumer;
  */
 final class ServingTrial implements Trial {
   private static final Set<Kind> WRITES =
-      EnumSet.of(Kind.PUT, Kind.ALLPUT, Kind.TXN, Kind.CAS, Kind.WATCH);
+      EnumSet.of(Kind.PUT, Kind.WATCH);
 
-  private static final Set<Kind> READS = EnumSet.of(Kind.GET, Kind.ALLGET, Kind.SGET, Kind.RANGE);
+  private static final Set<Kind> READS = EnumSet.of(Kind.GET, Kind.RANGE);
   private static final int WATCH_CONNECTIONS = 4;
 
   @Override
@@ -42,23 +43,15 @@ final class ServingTrial implements Trial {
         warm(server, Workload.of(Operation.PUT, 256, keys), settings);
       }
       for (Row row : writes) {
-        measure(server, row, settings, results);
+        results.accept(row, measure(server, row, settings));
       }
       if (!reads.isEmpty()) {
         server.stop();
         server.start();
-        // Warm up a cluster with linearizable reads. They do more work than serializable reads,
-        // because they involve the other members.
-        Operation read = settings.members() > 1 ? Operation.GET : Operation.SGET;
-        // If any benchmark reads from the followers, warm up the followers too.
-        if (reads.stream().anyMatch(row -> row.kind() == Kind.ALLGET)) {
-          server.loadAll(Workload.of(read, 64, keys), 0, settings.warmSeconds());
-        } else {
-          warm(server, Workload.of(read, 64, keys), settings);
-        }
+        warm(server, Workload.of(Operation.GET, 64, keys), settings);
       }
       for (Row row : reads) {
-        measure(server, row, settings, results);
+        results.accept(row, measure(server, row, settings));
       }
       server.stop();
     }
@@ -69,59 +62,20 @@ final class ServingTrial implements Trial {
     server.load(workload, 0, settings.warmSeconds());
   }
 
-  private static void measure(
-      ServerProcess server, Row row, Settings settings, BiConsumer<Row, Sample> results)
+  private static Sample measure(ServerProcess server, Row row, Settings settings)
       throws IOException {
-    int keys = settings.keys();
-    int inFlight = row.inFlight();
-    switch (row.kind()) {
-      case PUT ->
-          requests(server, row, Workload.of(Operation.PUT, inFlight, keys), settings, results);
-      case ALLPUT ->
-          requestsToAll(server, row, Workload.of(Operation.PUT, inFlight, keys), settings, results);
-      case ALLGET ->
-          requestsToAll(server, row, Workload.of(Operation.GET, inFlight, keys), settings, results);
-      case TXN ->
-          requests(server, row, Workload.of(Operation.TXN, inFlight, keys), settings, results);
-      case CAS ->
-          requests(server, row, Workload.of(Operation.CAS, inFlight, keys), settings, results);
-      case GET ->
-          requests(server, row, Workload.of(Operation.GET, inFlight, keys), settings, results);
-      case SGET ->
-          requests(server, row, Workload.of(Operation.SGET, inFlight, keys), settings, results);
-      case RANGE -> {
-        Workload range = Workload.of(Operation.RANGE, inFlight, keys).withRange(row.size());
-        requests(server, row, range, settings, results);
-      }
-      case WATCH -> {
-        Workload watched =
-            Workload.of(Operation.PUT, inFlight, keys)
-                .watchedBy(row.size(), Math.min(row.size(), WATCH_CONNECTIONS));
-        results.accept(
-            row, Sample.events(server.load(watched, SETTLE_SECONDS, settings.seconds())));
-      }
-      default -> throw new IllegalArgumentException("not a row of this trial: " + row.name());
-    }
-  }
-
-  private static void requests(
-      ServerProcess server,
-      Row row,
-      Workload workload,
-      Settings settings,
-      BiConsumer<Row, Sample> results)
-      throws IOException {
-    results.accept(row, Sample.requests(server.load(workload, SETTLE_SECONDS, settings.seconds())));
-  }
-
-  private static void requestsToAll(
-      ServerProcess server,
-      Row row,
-      Workload workload,
-      Settings settings,
-      BiConsumer<Row, Sample> results)
-      throws IOException {
-    results.accept(
-        row, Sample.requests(server.loadAll(workload, SETTLE_SECONDS, settings.seconds())));
+    Workload workload =
+        switch (row.kind()) {
+          case PUT -> Workload.of(Operation.PUT, row.inFlight(), settings.keys());
+          case GET -> Workload.of(Operation.GET, row.inFlight(), settings.keys());
+          case RANGE ->
+              Workload.of(Operation.RANGE, row.inFlight(), settings.keys()).withRange(row.size());
+          case WATCH ->
+              Workload.of(Operation.PUT, row.inFlight(), settings.keys())
+                  .watchedBy(row.size(), Math.min(row.size(), WATCH_CONNECTIONS));
+          default -> throw new IllegalArgumentException("not a row of this trial: " + row.name());
+        };
+    LoadResult result = server.load(workload, SETTLE_SECONDS, settings.seconds());
+    return row.kind() == Kind.WATCH ? Sample.events(result) : Sample.requests(result);
   }
 }

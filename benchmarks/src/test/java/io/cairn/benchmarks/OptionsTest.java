@@ -63,13 +63,4 @@ final class OptionsTest {
     assertThat(status).isEqualTo(2);
     assertThat(err.toString()).contains(message);
   }
-
-  @Test
-  void missingFigureIsWrittenAsNull(@TempDir Path directory) throws IOException {
-    Path file = directory.resolve("figures.json");
-
-    Program.writeJson(file, Map.of("a<b", List.of(1L, 2.5, Map.of("p99", Double.NaN))));
-
-    assertThat(file).content().isEqualToIgnoringWhitespace("{\"a<b\": [1, 2.5, {\"p99\": null}]}");
-  }
 }

@@ -4,46 +4,52 @@ package io.cairn.benchmarks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cairn.benchmarks.program.Program;
 import io.cairn.benchmarks.program.UsageException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ReportTest {
   @Test
-  void tableHoldsMediansOfRatios() throws UsageException {
-    Results results = new Results();
+  void tableHoldsMediansOfRatiosWithinRounds() throws UsageException {
+    Report report = new Report(List.of("rocksdb", "etcd"));
+    report.note("Date", "today");
     Row put = Row.parse(List.of("put:256")).getFirst();
-    // The pairs' ratios are 4, 2 and 5; the medians' ratio would be 3.
-    add(results, put, 100, 400);
-    add(results, put, 200, 400);
-    add(results, put, 60, 300);
-    Row memory = Row.parse(List.of("memory")).getFirst();
-    results.add(true, memory, Sample.plain(100));
-    results.add(false, memory, Sample.plain(400));
+    // The ratios of lmdb to rocksdb are 0.5, 2 and 0.8; the ratio of the medians would be 0.5.
+    round(report, put, 10, 100, 50);
+    round(report, put, 20, 20, 40);
+    round(report, put, 30, 200, 160);
 
-    String table = new Report(Map.of("Date", "today"), results).markdown();
-
-    assertThat(table)
+    assertThat(report.markdown())
         .isEqualTo(
             """
             - Date: today
 
-            | row | what | n | etcd | Cairn | ratio | p99 ratio | CPU us/request etcd / Cairn | CPU ratio | generator |
-            |---|---|--:|--:|--:|--:|--:|--:|--:|--:|
-            | put:256 | put | 3 | 100 /s | 400 /s | 4.00 | 0.50 | 40.0 / 10.0 | 0.25 | 30 % |
-            | memory | memory with many keys | 1 | 400 MB | 100 MB | 0.25 |  |  |  |  |
+            | row | what | server | n | figure | to rocksdb | p99 to rocksdb | to etcd | p99 to etcd | generator |
+            |---|---|---|--:|--:|--:|--:|--:|--:|--:|
+            | put:256 | put | etcd | 3 | 20.0 /s | 0.15 | 4.00 | 1.00 | 1.00 | 30 % |
+            | put:256 | put | rocksdb | 3 | 100 /s | 1.00 | 1.00 | 6.67 | 0.25 | 20 % |
+            | put:256 | put | lmdb | 3 | 50.0 /s | 0.80 | 0.50 | 5.00 | 0.13 | 10 % |
             """);
   }
 
   @Test
-  void rowOfOneServerOnlyIsLeftOut() throws UsageException {
-    Results results = new Results();
-    results.add(true, Row.parse(List.of("disk")).getFirst(), Sample.plain(1));
+  void missingFiguresAreDashesInTheTableAndNullInJson(@TempDir Path directory) throws Exception {
+    Report report = new Report(List.of("etcd"));
+    Row disk = Row.parse(List.of("disk")).getFirst();
+    report.add("cairn", disk, Sample.plain(2));
+    report.add("cairn", disk, Sample.plain(3));
+    Path file = directory.resolve("figures.json");
 
-    assertThat(results.lines()).isEmpty();
+    Program.writeJson(file, report.json());
+
+    assertThat(report.markdown()).endsWith("| cairn | 2 | 2.50 MB | - | - | - |\n");
+    assertThat(file).content().contains("\"disk\"", "\"value\": 3.0", "\"p99Micros\": null");
   }
 
   @Test
@@ -77,15 +83,9 @@ final class ReportTest {
         .hasMessageStartingWith("unknown row '" + text + "'; the rows are start,");
   }
 
-  @Test
-  void medianLiesInTheMiddle() {
-    assertThat(Results.median(3, 1, 2)).isEqualTo(2);
-    assertThat(Results.median(4, 1, 2, 3)).isEqualTo(2.5);
-    assertThat(Results.median(Double.NaN)).isNaN();
-  }
-
-  private static void add(Results results, Row row, double etcd, double cairn) {
-    results.add(false, row, new Sample(etcd, 1_000, 40, 0.3));
-    results.add(true, row, new Sample(cairn, 500, 10, 0.2));
+  private static void round(Report report, Row row, double etcd, double rocksdb, double lmdb) {
+    report.add("etcd", row, new Sample(etcd, 40, 0.3));
+    report.add("rocksdb", row, new Sample(rocksdb, 10, 0.2));
+    report.add("lmdb", row, new Sample(lmdb, 5, 0.1));
   }
 }

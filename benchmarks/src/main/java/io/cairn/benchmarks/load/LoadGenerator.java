@@ -25,13 +25,11 @@ public final class LoadGenerator implements AutoCloseable {
   private static final int TURN_MILLIS_MAX = 10;
 
   private final Workload workload;
-  private final List<Long> pids;
   private final Consumer<String> progress;
   private final RequestWriter requests;
   private final Selector selector;
   private final List<RequestSender> senders = new ArrayList<>();
   private final List<WatchConnection> watchers = new ArrayList<>();
-  private final @Nullable Compactor compactor;
   private final Latencies latencies = new Latencies();
 
   /**
@@ -55,33 +53,17 @@ public final class LoadGenerator implements AutoCloseable {
    * Connects, and waits until the server is ready and all watchers are created.
    *
    * @param endpoints where the server listens; connections are spread over them
-   * @param pids the server's processes, whose resource usage is measured; may be empty
+   * @param token the user's token, or null. Watchers never send it
    * @param progress receives a line per second
    * @throws IOException when an endpoint cannot be reached or is not ready in time
    */
   public LoadGenerator(
       List<InetSocketAddress> endpoints,
       Workload workload,
-      List<Long> pids,
-      Consumer<String> progress)
-      throws IOException {
-    this(endpoints, workload, null, pids, progress);
-  }
-
-  /**
-   * Connects on behalf of a user.
-   *
-   * @param token the user's token, or null. Watchers and compactions never send it
-   */
-  public LoadGenerator(
-      List<InetSocketAddress> endpoints,
-      Workload workload,
       @Nullable String token,
-      List<Long> pids,
       Consumer<String> progress)
       throws IOException {
     this.workload = workload;
-    this.pids = List.copyOf(pids);
     this.progress = progress;
     this.requests = new RequestWriter(workload, SEED);
     this.selector = Selector.open();
@@ -92,8 +74,6 @@ public final class LoadGenerator implements AutoCloseable {
             new RequestSender(
                 endpoint, selector, workload.operation(), token, requests, this::completed));
       }
-      compactor =
-          workload.compacting() ? new Compactor(endpoints.getFirst(), selector, requests) : null;
       awaitReadiness();
       watch(endpoints);
     } catch (IOException e) {
@@ -136,15 +116,12 @@ public final class LoadGenerator implements AutoCloseable {
     for (WatchConnection watcher : watchers) {
       watcher.close();
     }
-    if (compactor != null) {
-      compactor.close();
-    }
     selector.close();
   }
 
   /** The counters at the start of the measurement. */
   private record Measurement(
-      long nanos, double serverCpu, double ownCpu, long events, long compactions) {}
+      long nanos, double ownCpu, long events) {}
 
   private Measurement begin() throws IOException {
     measuring = true;
@@ -166,20 +143,15 @@ public final class LoadGenerator implements AutoCloseable {
         longestSilence / (double) MILLISECOND,
         failed(),
         lastFailure(),
-        after.serverCpu - before.serverCpu,
         after.ownCpu - before.ownCpu,
-        after.events - before.events,
-        after.compactions - before.compactions,
-        ProcessUsage.residentMegabytes(pids));
+        after.events - before.events);
   }
 
   private Measurement now() throws IOException {
     return new Measurement(
         System.nanoTime(),
-        ProcessUsage.cpuSeconds(pids),
         ProcessUsage.cpuSeconds(List.of(ProcessHandle.current().pid())),
-        watchers.stream().mapToLong(WatchConnection::events).sum(),
-        compactor == null ? 0 : compactor.begun());
+        watchers.stream().mapToLong(WatchConnection::events).sum());
   }
 
   private void fill() throws IOException {
@@ -221,7 +193,7 @@ public final class LoadGenerator implements AutoCloseable {
     long wanted = count == Long.MAX_VALUE ? count : completed + count;
     long now = begun;
     while (completed < wanted && now - begun < nanos) {
-      turn(now);
+      turn();
       now = System.nanoTime();
       if (now - nextReport >= 0) {
         progress.accept(
@@ -238,10 +210,7 @@ public final class LoadGenerator implements AutoCloseable {
     }
   }
 
-  private void turn(long now) throws IOException {
-    if (compactor != null) {
-      compactor.turn(now);
-    }
+  private void turn() throws IOException {
     long completedBefore = completed;
     selector.select(TURN_MILLIS_MAX);
     for (SelectionKey key : selector.selectedKeys()) {
@@ -271,7 +240,7 @@ public final class LoadGenerator implements AutoCloseable {
       if (now - begun > SETUP_NANOS_MAX || failed() > 0) {
         throw new IOException("the server did not create all watchers " + lastFailure());
       }
-      turn(now);
+      turn();
     }
   }
 
@@ -285,7 +254,7 @@ public final class LoadGenerator implements AutoCloseable {
       if (now - begun > SETUP_NANOS_MAX) {
         throw new IOException("the server accepts connections but does not serve them");
       }
-      turn(now);
+      turn();
       now = System.nanoTime();
     }
     int calls = (workload.inFlight() + senders.size() - 1) / senders.size();
@@ -304,17 +273,13 @@ public final class LoadGenerator implements AutoCloseable {
 
   private long failed() {
     return refused
-        + watchers.stream().mapToLong(WatchConnection::ended).sum()
-        + (compactor == null ? 0 : compactor.failed());
+        + watchers.stream().mapToLong(WatchConnection::ended).sum();
   }
 
   private String lastFailure() {
     StringBuilder all = new StringBuilder(lastFailure);
     for (WatchConnection watcher : watchers) {
       all.append(watcher.ended() == 0 ? "" : " a watch ended: " + watcher.lastFailure());
-    }
-    if (compactor != null && compactor.failed() > 0) {
-      all.append(" a compaction failed: ").append(compactor.lastFailure());
     }
     return all.toString();
   }

@@ -17,11 +17,8 @@ import java.util.Map;
  * @param longestSilenceMillis the longest time without any response
  * @param failed requests that were refused, from the start of the run
  * @param lastFailure the error text of the last failure, empty if there was none
- * @param serverCpuSeconds the CPU time of the server's processes, 0 if none was named
  * @param generatorCpuSeconds the CPU time of this process
  * @param events watch events received while measuring
- * @param compactions compactions that began while measuring
- * @param residentMegabytes the server's memory at the end, 0 if no process was named
  */
 public record LoadResult(
     long requests,
@@ -33,11 +30,8 @@ public record LoadResult(
     double longestSilenceMillis,
     long failed,
     String lastFailure,
-    double serverCpuSeconds,
     double generatorCpuSeconds,
-    long events,
-    long compactions,
-    double residentMegabytes) {
+    long events) {
 
   /** Requests per second. */
   public double perSecond() {
@@ -47,11 +41,6 @@ public record LoadResult(
   /** Watch events per second, over all watchers. */
   public double eventsPerSecond() {
     return events / seconds;
-  }
-
-  /** Server CPU per request, in microseconds. */
-  public double serverCpuMicros() {
-    return requests == 0 ? 0 : serverCpuSeconds / requests * 1e6;
   }
 
   /** The load generator's CPU time per request, in microseconds. */
@@ -79,17 +68,6 @@ public record LoadResult(
     if (events > 0) {
       line.append(String.format(Locale.ROOT, "  events %.0f/s", eventsPerSecond()));
     }
-    if (compactions > 0) {
-      line.append("  compactions ").append(compactions);
-    }
-    if (serverCpuSeconds > 0) {
-      line.append(
-          String.format(
-              Locale.ROOT,
-              "  server %.1f us/request, %.0f MB",
-              serverCpuMicros(),
-              residentMegabytes));
-    }
     line.append(
         String.format(
             Locale.ROOT,
@@ -114,12 +92,9 @@ public record LoadResult(
     figures.put("maxMicros", maxMicros);
     figures.put("longestSilenceMillis", longestSilenceMillis);
     figures.put("failed", failed);
-    figures.put("serverCpuMicrosPerRequest", serverCpuMicros());
     figures.put("generatorCpuMicrosPerRequest", generatorCpuMicros());
     figures.put("generatorCpuShare", generatorCpuShare());
     figures.put("eventsPerSecond", eventsPerSecond());
-    figures.put("compactions", compactions);
-    figures.put("residentMegabytes", residentMegabytes);
     return figures;
   }
 }

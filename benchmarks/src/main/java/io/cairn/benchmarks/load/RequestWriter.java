@@ -69,21 +69,6 @@ final class RequestWriter {
     return complete();
   }
 
-  /** Writes a request for a physical compaction up to {@code revision}. */
-  int compact(long revision) {
-    at = GRPC_PREFIX;
-    tagged(0x08, revision);
-    tagged(0x10, 1); // physical
-    return complete();
-  }
-
-  /** Writes a request that reads one key, to learn the revision. */
-  int probe() {
-    at = GRPC_PREFIX;
-    key(0x0a, workload.firstKey());
-    return complete();
-  }
-
   private int complete() {
     int message = at - GRPC_PREFIX;
     buffer[0] = 0; // not compressed

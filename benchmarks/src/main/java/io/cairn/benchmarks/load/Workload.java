@@ -16,7 +16,6 @@ import java.util.Locale;
  * @param sequential whether keys are used in order instead of at random; ranges are then adjacent
  * @param watchers the number of watchers, each of which watches all keys
  * @param watchConnections the number of connections that the watchers share
- * @param compacting whether the server is repeatedly asked to compact up to its current revision
  */
 public record Workload(
     Operation operation,
@@ -28,8 +27,7 @@ public record Workload(
     int rangeKeys,
     boolean sequential,
     int watchers,
-    int watchConnections,
-    boolean compacting) {
+    int watchConnections) {
   /** The exclusive upper bound for key numbers. It also applies to the end key of a range. */
   public static final int KEYS_MAX = 100_000_000;
 
@@ -103,8 +101,7 @@ public record Workload(
         1,
         false,
         0,
-        0,
-        false);
+        0);
   }
 
   /** Returns the default number of connections for this many requests in flight. */
@@ -124,8 +121,7 @@ public record Workload(
         rangeKeys,
         sequential,
         watchers,
-        watchConnections,
-        compacting);
+        watchConnections);
   }
 
   /** Returns a copy of this workload that reads {@code span} keys per range request. */
@@ -140,8 +136,7 @@ public record Workload(
         span,
         sequential,
         watchers,
-        watchConnections,
-        compacting);
+        watchConnections);
   }
 
   /** Returns a copy of this workload that uses the keys in sequential order. */
@@ -156,8 +151,7 @@ public record Workload(
         rangeKeys,
         true,
         watchers,
-        watchConnections,
-        compacting);
+        watchConnections);
   }
 
   /**
@@ -175,8 +169,7 @@ public record Workload(
         rangeKeys,
         sequential,
         count,
-        onConnections,
-        compacting);
+        onConnections);
   }
 
   private static void require(boolean holds, String rule) {

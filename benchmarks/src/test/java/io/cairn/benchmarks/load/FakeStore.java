@@ -38,7 +38,6 @@ final class FakeStore implements AutoCloseable {
   private final Server server;
   private final List<StreamObserver<WatchResponse>> watchers = new ArrayList<>();
   private long revision = 1;
-  private long compactedTo;
   private ByteString lastValue = ByteString.EMPTY;
 
   FakeStore() throws IOException {
@@ -60,10 +59,6 @@ final class FakeStore implements AutoCloseable {
 
   synchronized long revision() {
     return revision;
-  }
-
-  synchronized long compactedTo() {
-    return compactedTo;
   }
 
   synchronized int watchers() {
@@ -142,19 +137,6 @@ final class FakeStore implements AutoCloseable {
       synchronized (FakeStore.this) {
         revision++;
         respond(responses, TxnResponse.newBuilder().setHeader(header()).setSucceeded(true).build());
-      }
-    }
-
-    @Override
-    public void compact(
-        CompactionRequest compaction, StreamObserver<CompactionResponse> responses) {
-      synchronized (FakeStore.this) {
-        if (compaction.getRevision() > revision || compaction.getRevision() <= compactedTo) {
-          responses.onError(Status.OUT_OF_RANGE.asRuntimeException());
-          return;
-        }
-        compactedTo = compaction.getRevision();
-        respond(responses, CompactionResponse.newBuilder().setHeader(header()).build());
       }
     }
   }

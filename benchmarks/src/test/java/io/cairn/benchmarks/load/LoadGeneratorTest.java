@@ -61,7 +61,7 @@ final class LoadGeneratorTest {
   void valuesOfAnySizeArriveWhole(int valueBytes) throws IOException {
     // The flow-control windows are smaller than the values, so each value is sent in several parts.
     try (FakeStore store = new FakeStore(builder -> builder.initialFlowControlWindow(70_000))) {
-      Workload puts = new Workload(Operation.PUT, 2, 8, 0, 10, valueBytes, 1, false, 0, 0, false);
+      Workload puts = new Workload(Operation.PUT, 2, 8, 0, 10, valueBytes, 1, false, 0, 0);
 
       LoadResult written = count(store, puts, 40);
       LoadResult read = count(store, Workload.of(Operation.GET, 8, 10), 40);
@@ -77,7 +77,7 @@ final class LoadGeneratorTest {
   @Test
   void manyConnectionsShareTheRequests() throws IOException {
     try (FakeStore store = new FakeStore()) {
-      Workload puts = new Workload(Operation.PUT, 200, 500, 0, 10, 16, 1, false, 0, 0, false);
+      Workload puts = new Workload(Operation.PUT, 200, 500, 0, 10, 16, 1, false, 0, 0);
 
       LoadResult result = count(store, puts, 3_000);
 
@@ -123,7 +123,7 @@ final class LoadGeneratorTest {
   @Test
   void refusalsAreCountedWithErrorText() throws IOException {
     try (FakeStore store = new FakeStore()) {
-      Workload puts = new Workload(Operation.PUT, 1, 4, 0, 10, 0, 1, false, 0, 0, false);
+      Workload puts = new Workload(Operation.PUT, 1, 4, 0, 10, 0, 1, false, 0, 0);
 
       LoadResult result = count(store, puts, 20);
 
@@ -171,28 +171,6 @@ final class LoadGeneratorTest {
   }
 
   @Test
-  void compactionsFollowEachOther() throws IOException {
-    Workload puts = Workload.of(Operation.PUT, 4, 10);
-    try (FakeStore store = new FakeStore();
-        Selector selector = Selector.open();
-        Compactor compactor =
-            new Compactor(store.endpoints().getFirst(), selector, new RequestWriter(puts, 1))) {
-      for (int i = 1; i <= 3; i++) {
-        count(store, puts, 10);
-
-        while (store.compactedTo() < store.revision()) {
-          compactor.turn(System.nanoTime());
-          read(selector);
-        }
-
-        assertThat(store.compactedTo()).isEqualTo(1 + 10 * i);
-        assertThat(compactor.begun()).isEqualTo(i);
-        assertThat(compactor.failed()).as(compactor.lastFailure()).isZero();
-      }
-    }
-  }
-
-  @Test
   void limitOfTheServerIsReported() throws IOException {
     try (FakeStore store = new FakeStore(builder -> builder.maxConcurrentCallsPerConnection(3));
         FakeStore other = new FakeStore()) {
@@ -226,7 +204,7 @@ final class LoadGeneratorTest {
       List<InetSocketAddress> endpoints = List.of((InetSocketAddress) deaf.getLocalSocketAddress());
 
       assertThatThrownBy(() ->
-              new LoadGenerator(endpoints, Workload.of(Operation.PUT, 1, 1), List.of(), _ -> {}))
+              new LoadGenerator(endpoints, Workload.of(Operation.PUT, 1, 1), null, _ -> {}))
           .isInstanceOf(ConnectException.class);
     }
   }
@@ -237,7 +215,7 @@ final class LoadGeneratorTest {
     try (FakeStore store = new FakeStore();
         LoadGenerator generator =
             new LoadGenerator(
-                store.endpoints(), Workload.of(Operation.GET, 8, 10), List.of(), lines::add)) {
+                store.endpoints(), Workload.of(Operation.GET, 8, 10), null, lines::add)) {
       generator.run(0, 1.2);
     }
 
@@ -252,7 +230,7 @@ final class LoadGeneratorTest {
   }
 
   private static LoadGenerator generator(FakeStore store, Workload workload) throws IOException {
-    return new LoadGenerator(store.endpoints(), workload, List.of(), _ -> {});
+    return new LoadGenerator(store.endpoints(), workload, null, _ -> {});
   }
 
   private static void read(Selector selector) throws IOException {

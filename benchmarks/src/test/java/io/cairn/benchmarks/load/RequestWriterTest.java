@@ -177,19 +177,8 @@ final class RequestWriterTest {
     assertThat(watch.getCreateRequest().getRangeEnd()).isEqualTo(ZERO);
   }
 
-  @Test
-  void compactionIsPhysical() throws InvalidProtocolBufferException {
-    RequestWriter writer = writer(Workload.of(Operation.PUT, 1, 1));
-
-    CompactionRequest compaction =
-        parse(writer, writer.compact(1L << 40), CompactionRequest.parser());
-
-    assertThat(compaction)
-        .isEqualTo(CompactionRequest.newBuilder().setRevision(1L << 40).setPhysical(true).build());
-  }
-
   private static Workload workload(Operation operation, int valueBytes) {
-    return new Workload(operation, 1, 1, 0, 1_000, valueBytes, 1, false, 0, 0, false);
+    return new Workload(operation, 1, 1, 0, 1_000, valueBytes, 1, false, 0, 0);
   }
 
   private static RequestWriter writer(Workload workload) {
