@@ -6,11 +6,8 @@ import io.cairn.benchmarks.load.Workload;
 import io.cairn.benchmarks.load.Workload.Operation;
 import io.cairn.benchmarks.program.Program;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Measures Cairn and etcd side by side and prints ratios. Both get the same flags and a fresh data

@@ -12,7 +12,6 @@ import io.cairn.benchmarks.program.Program;
 import io.cairn.benchmarks.program.UsageException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;

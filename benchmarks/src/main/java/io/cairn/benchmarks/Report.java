@@ -46,7 +46,8 @@ final class Report {
     text.append('\n').append(line(titles));
     text.append("|---|---|---|").repeat("--:|", titles.size() - 3).append('\n');
     rows.forEach((row, servers) ->
-        servers.forEach((server, samples) -> text.append(line(cells(row, server, samples, servers)))));
+        servers.forEach(
+            (server, samples) -> text.append(line(cells(row, server, samples, servers)))));
     return text.toString();
   }
 
@@ -76,7 +77,8 @@ final class Report {
       Row row, String server, List<Sample> samples, Map<String, List<Sample>> servers) {
     List<String> cells = new ArrayList<>(List.of(row.name(), row.kind().meaning(), server));
     cells.add(Integer.toString(samples.size()));
-    cells.add(median(samples.stream().mapToDouble(Sample::value)) + " " + row.kind().unit().label());
+    cells.add(
+        median(samples.stream().mapToDouble(Sample::value)) + " " + row.kind().unit().label());
     for (String baseline : baselines) {
       List<Sample> others = servers.getOrDefault(baseline, List.of());
       cells.add(ratio(samples, others, Sample::value));

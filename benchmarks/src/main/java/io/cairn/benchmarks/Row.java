@@ -25,8 +25,7 @@ record Row(Kind kind, int size, int inFlight) {
           + "range100:64,range1000:16,memory,disk,restart,cold1000:16,page500:16,slowdisk:64";
 
   /** The report rows that are measured by default on a cluster. */
-  static final String OF_CLUSTERS =
-      "put:64,put:256,put:1000,get:64,get:256";
+  static final String OF_CLUSTERS = "put:64,put:256,put:1000,get:64,get:256";
 
   private static final Pattern FORM = Pattern.compile("([a-z]+)([0-9]{0,8})(?::([0-9]{1,6}))?");
 

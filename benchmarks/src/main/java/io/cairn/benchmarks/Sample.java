@@ -37,7 +37,6 @@ record Sample(double value, double p99Micros, double generatorShare) {
    * result}.
    */
   static Sample of(double value, LoadResult result) {
-    return new Sample(
-        value, result.p99Micros(), result.generatorCpuShare());
+    return new Sample(value, result.p99Micros(), result.generatorCpuShare());
   }
 }

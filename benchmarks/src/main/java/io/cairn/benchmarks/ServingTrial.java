@@ -16,8 +16,7 @@ import java.util.function.BiConsumer;
  * reads more slowly after a burst of writes, so the restart lets etcd read at its full speed.
  */
 final class ServingTrial implements Trial {
-  private static final Set<Kind> WRITES =
-      EnumSet.of(Kind.PUT, Kind.WATCH);
+  private static final Set<Kind> WRITES = EnumSet.of(Kind.PUT, Kind.WATCH);
 
   private static final Set<Kind> READS = EnumSet.of(Kind.GET, Kind.RANGE);
   private static final int WATCH_CONNECTIONS = 4;

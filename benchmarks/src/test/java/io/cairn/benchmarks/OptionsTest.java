@@ -7,14 +7,10 @@ import io.cairn.benchmarks.load.Workload;
 import io.cairn.benchmarks.load.Workload.Operation;
 import io.cairn.benchmarks.program.Program;
 import io.cairn.benchmarks.program.UsageException;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

@@ -8,7 +8,6 @@ import io.cairn.benchmarks.program.Program;
 import io.cairn.benchmarks.program.UsageException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -6,9 +6,7 @@ import java.util.stream.Stream;
 /**
  * The faults of a {@link ModelBackend}. Each name starts with the rule that the fault breaks.
  *
- * <p>A build tries some faults, chosen at random unless {@code -Dcairn.run} sets the seed. {@code
- * -Dcairn.flaws=all} tries every one, and {@code -Dcairn.flaws=S4_TABLES_SURVIVE_APART} tries only
- * the named fault.
+ * <p>{@code -Dcairn.flaws=S4_TABLES_SURVIVE_APART} tries only the named fault.
  */
 enum Flaw {
   S1_BYTES_ARE_SIGNED,
@@ -93,15 +91,13 @@ enum Flaw {
   S8_A_FULL_DISK_IS_A_FAILED_MEDIUM,
   S10_RECLAIM_UNDOES_A_CONCURRENT_COMMIT;
 
-  private static final int TRIED_IN_A_BUILD = 5;
-
   String rule() {
     return name().substring(0, name().indexOf('_'));
   }
 
   /** The flaws that this run tries. */
   static Stream<Flaw> ofThisRun() {
-    return PlantedFlaws.ofThisRun(Flaw.class, TRIED_IN_A_BUILD)
+    return PlantedFlaws.ofThisRun(Flaw.class, values().length)
         .filter(flaw -> flaw.compareTo(S3_LARGE_BATCHES_SHOW_IN_PARTS) < 0);
   }
 }

@@ -28,6 +28,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 final class StorageConformanceTest {
   private static final int WRONG_BACKENDS_MIN = 25;
+  private static final String RULES = "cairn.kit.rules";
+  private static final String FAIL_FAST = "cairn.kit.fail-fast";
 
   @BeforeAll
   static void drawFewSeeds() {
@@ -44,9 +46,16 @@ final class StorageConformanceTest {
     System.clearProperty("cairn.shrink.seconds");
   }
 
+  /** Runs only the tests that must find the flaw, unless {@code -Dcairn.exhaustive} is set. */
   @ParameterizedTest(name = "-Dcairn.flaws={0}")
   @MethodSource("io.cairn.conformancetests.Flaw#ofThisRun")
   void flawFailsItsRule(Flaw flaw, @TempDir Path kept, @TempDir Path scratch) throws IOException {
+    if (!Boolean.getBoolean("cairn.exhaustive")) {
+      // The tests of S8 damage files, and report a wrong value as a breach of S6.
+      System.setProperty(RULES, flaw.rule().equals("S6") ? "S6,S8" : flaw.rule());
+      // The first failure in the tests of these two rules may name another rule.
+      System.setProperty(FAIL_FAST, Boolean.toString(!flaw.rule().matches("S2|S6")));
+    }
     new KeptFiles(new ModelBackend(), scratch).examine(kept.resolve("1.zip"), _ -> {});
     System.setProperty(KeptFiles.PROPERTY, kept.resolve("2.zip").toString());
 
@@ -72,7 +81,9 @@ final class StorageConformanceTest {
   }
 
   @AfterEach
-  void keepNoFiles() {
+  void resetTheKit() {
+    System.clearProperty(RULES);
+    System.clearProperty(FAIL_FAST);
     System.clearProperty(KeptFiles.PROPERTY);
   }
 

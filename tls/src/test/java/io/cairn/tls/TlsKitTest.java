@@ -8,6 +8,7 @@ import io.cairn.conformancetests.report.Report;
 import io.cairn.conformancetests.tls.TlsExamination;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,11 +18,22 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Checks that the kit detects a faulty provider and reports the broken rule. */
 @Tag("slow")
 final class TlsKitTest {
+  private static final String RULES = "cairn.kit.rules";
+
   @TempDir Path folder;
+
+  @AfterEach
+  void selectAllRules() {
+    System.clearProperty(RULES);
+  }
 
   @ParameterizedTest
   @EnumSource
   void flawFailsItsRule(WrongTls.Flaw flaw) {
+    if (!Boolean.getBoolean("cairn.exhaustive")) {
+      System.setProperty(RULES, flaw.name().substring(0, 2));
+    }
+
     Report report =
         new TlsExamination(flaw.name(), new WrongTls(new PemFixture(folder), flaw)).run();
 

@@ -120,8 +120,7 @@ public final class LoadGenerator implements AutoCloseable {
   }
 
   /** The counters at the start of the measurement. */
-  private record Measurement(
-      long nanos, double ownCpu, long events) {}
+  private record Measurement(long nanos, double ownCpu, long events) {}
 
   private Measurement begin() throws IOException {
     measuring = true;
@@ -272,8 +271,7 @@ public final class LoadGenerator implements AutoCloseable {
   }
 
   private long failed() {
-    return refused
-        + watchers.stream().mapToLong(WatchConnection::ended).sum();
+    return refused + watchers.stream().mapToLong(WatchConnection::ended).sum();
   }
 
   private String lastFailure() {

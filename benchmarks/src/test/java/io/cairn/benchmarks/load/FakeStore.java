@@ -2,8 +2,6 @@
 package io.cairn.benchmarks.load;
 
 import com.google.protobuf.ByteString;
-import io.cairn.apiprotos.etcdserverpb.CompactionRequest;
-import io.cairn.apiprotos.etcdserverpb.CompactionResponse;
 import io.cairn.apiprotos.etcdserverpb.KVGrpc;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.PutResponse;

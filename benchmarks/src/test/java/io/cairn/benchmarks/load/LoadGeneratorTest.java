@@ -203,8 +203,8 @@ final class LoadGeneratorTest {
       deaf.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       List<InetSocketAddress> endpoints = List.of((InetSocketAddress) deaf.getLocalSocketAddress());
 
-      assertThatThrownBy(() ->
-              new LoadGenerator(endpoints, Workload.of(Operation.PUT, 1, 1), null, _ -> {}))
+      assertThatThrownBy(
+              () -> new LoadGenerator(endpoints, Workload.of(Operation.PUT, 1, 1), null, _ -> {}))
           .isInstanceOf(ConnectException.class);
     }
   }

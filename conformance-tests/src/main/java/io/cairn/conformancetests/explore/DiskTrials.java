@@ -62,11 +62,6 @@ final class DiskTrials {
       return at(cut).phase() + cut.call() + cut.loss();
     }
 
-    boolean hasReported(Fault.Site hit) {
-      int next = hit.mark() + 1;
-      return next < marks.size() && marks.get(next).phase() == Phase.AFTER_THE_ERROR;
-    }
-
     boolean isInOpen(Fault.Site site) {
       return site.mark() >= 0 && marks.get(site.mark()).phase() == Phase.DURING_OPEN;
     }
@@ -168,8 +163,7 @@ final class DiskTrials {
     int failed = 0;
     for (Fault.Site site : sampler.pick(sites, count, rehearsal::kindOf)) {
       Injection fault = Objects.requireNonNull(calls.get(site));
-      // The other calls are many, so a power cut follows only if the open has swallowed the error.
-      failed += tryFault(site, fault, steps, rehearsal, !fault.equals(OTHER_CALLS)) ? 1 : 0;
+      failed += tryFault(site, fault, steps, rehearsal) ? 1 : 0;
     }
     return new Explorer.Coverage(failed, sites.size());
   }
@@ -200,13 +194,12 @@ final class DiskTrials {
     List<Fault.Site> sites =
         worthTrying(fault.sites().apply(rehearsal.recording()), rehearsal::kindOf);
     for (Fault.Site site : sampler.pick(sites, count, rehearsal::kindOf)) {
-      var _ = tryFault(site, fault, steps, rehearsal, true);
+      var _ = tryFault(site, fault, steps, rehearsal);
     }
   }
 
   /** Returns whether the fault has hit a call, which it may not if the engine's calls vary. */
-  private boolean tryFault(
-      Fault.Site site, Injection fault, List<Step> steps, Run rehearsal, boolean cutsIfReported) {
+  private boolean tryFault(Fault.Site site, Injection fault, List<Step> steps, Run rehearsal) {
     int before = faults;
     try {
       attempt(
@@ -217,9 +210,7 @@ final class DiskTrials {
                 .findFault()
                 .ifPresent(hit -> {
                   faults++;
-                  if (cutsIfReported || !run.hasReported(hit)) {
-                    cutsAfter(hit, run).forEach(cut -> recover(run, cut, false));
-                  }
+                  cutsAfter(hit, run).forEach(cut -> recover(run, cut, false));
                 });
           });
       return faults > before;
