@@ -38,7 +38,7 @@ jobs:
               "soak tools repetitions floods",
               "soak tools planted watchers",
               "soak tools small outages",
-              "soak tools loads numbered",
+              "soak tools recipes loads numbered",
               "soak arm64",
               "soak guest"
             ]'

@@ -9,6 +9,7 @@ import io.cairn.conformancetests.auth.AccessExamination;
 import io.cairn.conformancetests.report.Outcome;
 import io.cairn.conformancetests.report.Report;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class AccessKitTest {
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void flawFailsItsRule(WrongAccess.Flaw flaw) {
     Report report = new AccessExamination(flaw.name(), new WrongAccess(flaw)).run();
 

@@ -190,7 +190,7 @@ final class CallBackTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("soak")
   void itsCallsOutlastTheCheckForIdleConnections() throws Exception {
     try (TestMember open = new TestMember(1, 1).start();
         TestMember _ = startHidden(1, open)) {

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,7 @@ final class MigrateTest {
 
   @ParameterizedTest
   @MethodSource("pairs")
+  @Tag("slow")
   void everythingIsInTheOtherEngine(Pair pair) throws IOException {
     Path data = member(pair.from(), 30_000);
     List<String> before = content(pair.from(), data, "engine-1");

@@ -32,6 +32,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +61,7 @@ final class SnapshotTest {
   }
 
   @Test
+  @Tag("slow")
   void veryLargeValueIsRestored() throws IOException {
     KeyValue large = new KeyValue(Bytes.utf8("k"), 2, 2, 1, Bytes.of(new byte[33 << 20]), 0);
     Path file =

@@ -91,6 +91,7 @@ final class AgingTest {
         .limit(1)
         .flatMap(seed ->
             Stream.of(new RocksDbBackend(), new LmdbBackend(), new SqliteBackend())
+                .limit(Boolean.getBoolean("cairn.exhaustive") ? 3 : 1)
                 .map(backend -> Arguments.of(seed, backend.descriptor().name(), backend)));
   }
 

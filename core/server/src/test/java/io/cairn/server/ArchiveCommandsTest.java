@@ -38,10 +38,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server writes an encrypted archive into a directory, and {@code cairnutl} reads it. */
+@Tag("slow")
 final class ArchiveCommandsTest {
   @TempDir static Path source;
 

@@ -33,10 +33,12 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The server and its tools keep the rules D5 to D7. */
+@Tag("slow")
 final class DecoratedBackendTest {
   private static final Distribution PLAIN = Distribution.installed();
   private static final Distribution DECORATED =

@@ -25,10 +25,12 @@ import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the loading of third-party jars, including every error that must name the jar. */
+@Tag("slow")
 final class DropInsTest {
   private static final String VERSION = "PluginDescriptor.SPI_VERSION";
 

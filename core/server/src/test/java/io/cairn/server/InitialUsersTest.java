@@ -17,10 +17,12 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Starts a server with the users file that the manual shows. */
+@Tag("slow")
 final class InitialUsersTest {
   private static final Caller ANONYMOUS = new Caller(null, null, false, false, Caller.Call.ENDLESS);
 

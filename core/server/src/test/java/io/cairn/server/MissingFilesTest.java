@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.FieldSource;
  * deleted or emptied. {@code WalTest} tries the subsets of a longer log's segments.
  *
  * <p>The rows cover each backend, each {@link Past} and both locations of the log. With {@code
- * -Dcairn.missing-files=all} they cover all combinations, which takes minutes.
+ * -Dcairn.exhaustive=true} they cover all combinations, which takes minutes.
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
@@ -72,7 +72,7 @@ final class MissingFilesTest {
   record Row(String backend, Past past, boolean hasWalDir) {}
 
   static final List<Row> ROWS =
-      "all".equals(System.getProperty("cairn.missing-files"))
+      Boolean.getBoolean("cairn.exhaustive")
           ? allRows()
           : List.of(
               new Row("rocksdb", Past.ALONE, false),

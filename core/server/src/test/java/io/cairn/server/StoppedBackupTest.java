@@ -33,12 +33,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code cairnutl snapshot save --data-dir} on members whose engine is behind their log. */
+@Tag("slow")
 final class StoppedBackupTest {
   @TempDir Path directory;
 

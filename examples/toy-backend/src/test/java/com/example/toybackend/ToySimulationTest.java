@@ -5,7 +5,9 @@ import io.cairn.conformancetests.plugin.FixedSettings;
 import io.cairn.simulator.parts.Parts;
 import io.cairn.simulator.suite.SimulationConformance;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 final class ToySimulationTest extends SimulationConformance {
   @Override
   protected Parts parts() {

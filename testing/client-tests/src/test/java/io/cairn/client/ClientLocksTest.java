@@ -14,10 +14,12 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Leases, locks and elections on a store in this JVM, whose time and faults the tests control. */
 @CairnStore
+@Tag("slow")
 final class ClientLocksTest extends LocksContract {
   @Test
   void keyWithATtlExpires(TestStore store, CairnClient cairn) {

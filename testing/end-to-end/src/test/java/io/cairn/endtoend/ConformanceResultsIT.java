@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,6 +80,7 @@ final class ConformanceResultsIT {
   }
 
   @Test
+  @Tag("soak")
   void everyBackendPassesTheProtocolKitWithMutualTlsAndALogin() throws Exception {
     List<List<String>> rows = rows(4);
     CertificateAuthority ca = CertificateAuthority.create("test CA", 2);

@@ -12,10 +12,12 @@ import io.etcd.jetcd.auth.Permission;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** jetcd creates users, logs in, and automatically replaces an invalid token. */
+@Tag("slow")
 final class JetcdLoginTest {
   private static final long SECONDS_MAX = 30;
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Concurrent
 final class KillIT {
-  private static final int KILLS = Integer.getInteger("cairn.kills", 6);
+  private static final int KILLS = Integer.getInteger("cairn.kills", 3);
   private static final int IN_FLIGHT = 64;
   private static final int ACKNOWLEDGED_MAX = 3_000;
   private static final int CHECKED_PER_REQUEST = 1_000;

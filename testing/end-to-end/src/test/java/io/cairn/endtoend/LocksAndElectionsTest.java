@@ -61,6 +61,7 @@ final class LocksAndElectionsTest {
   }
 
   @Test
+  @Tag("slow")
   void lockIsNeverHeldTwice() throws Exception {
     assertThat(new LockContest(List.of(client)).run(20, 3, 60)).hasSize(60).containsOnly(1);
   }

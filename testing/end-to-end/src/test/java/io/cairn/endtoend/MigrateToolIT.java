@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ final class MigrateToolIT {
   @TempDir Path data;
 
   @Test
+  @Tag("soak")
   void memberGoesFromBackendToBackend() throws Exception {
     List<String> before;
     try (ServerProcess server = start("rocksdb")) {

@@ -9,8 +9,10 @@ import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 final class RestoreMemoryTest {
   private final ArchivingMember member = new ArchivingMember(1);
 

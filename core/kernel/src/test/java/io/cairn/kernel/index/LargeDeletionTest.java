@@ -27,7 +27,7 @@ final class LargeDeletionTest {
   /** The keys are written in ascending order, which fills the leaves completely. */
   record Store(int padding, int putsPerRevision, int versions, int leases) {}
 
-  static final List<Store> STORES =
+  private static final List<Store> ALL =
       List.of(
           new Store(0, 1, 1, 0),
           new Store(0, 128, 1, 0),
@@ -39,6 +39,9 @@ final class LargeDeletionTest {
           new Store(60, 1000, 1, 0),
           new Store(0, 1000, 1, 1),
           new Store(0, 1000, 1, 3));
+
+  static final List<Store> STORES =
+      Boolean.getBoolean("cairn.exhaustive") ? ALL : List.of(ALL.getFirst(), ALL.getLast());
 
   private record Change(KeyValue kv, int sub) {}
 

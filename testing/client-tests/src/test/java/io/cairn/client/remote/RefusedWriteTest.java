@@ -30,6 +30,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -109,6 +110,7 @@ final class RefusedWriteTest {
   }
 
   @Test
+  @Tag("slow")
   void readIsRepeatedWhileTheMemberIsOverloaded() {
     refuse(
         new Reason.ResponsesExhausted(),

@@ -29,6 +29,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * runs on RocksDB, archives to S3, and is always stopped with SIGKILL.
  */
 @Concurrent
+@Tag("soak")
 final class ArchiveRemediesIT {
   private static final String URL = SeaweedFs.BUCKET + "remedies";
 

@@ -12,6 +12,7 @@ import io.cairn.endtoend.ledger.LedgerClients;
 import io.cairn.endtoend.ledger.ResumingWatcher;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A cluster changes its storage backend without stopping: the members are replaced one by one by
  * learners on the other backend, as docs/operate/cluster.md describes.
  */
+@Tag("soak")
 final class BackendChangeIT {
   private static final List<String> NEXT = List.of("lmdb", "sqlite", "lmdb");
   private static final int CLIENTS = 4;

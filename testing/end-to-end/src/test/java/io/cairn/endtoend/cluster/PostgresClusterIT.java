@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,6 +53,7 @@ final class PostgresClusterIT {
 
   /** {@code -Dcairn.postgres.direct=true} runs the kit on one member without the pooler. */
   @Test
+  @Tag("soak")
   void membersSpeakTheProtocolWithMutualTlsAndALogin() throws Exception {
     boolean direct = Boolean.getBoolean("cairn.postgres.direct");
     try (PostgresServer database = PostgresServer.start();
@@ -132,6 +134,7 @@ final class PostgresClusterIT {
   }
 
   @Test
+  @Tag("soak")
   void storeMovesBetweenEnginesAndOutlivesOutagesAndMembersButNotALossOfCommits() throws Exception {
     try (PostgresServer primary = PostgresServer.start();
         Cluster cluster = Cluster.start("postgres-life", 1, folder)) {

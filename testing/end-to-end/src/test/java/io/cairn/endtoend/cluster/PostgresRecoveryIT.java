@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
@@ -88,6 +89,7 @@ final class PostgresRecoveryIT {
   }
 
   @Test
+  @Tag("soak")
   void killedMemberNoticesALossAndSeedsOnlyIfTheLossIsAccepted() throws Exception {
     RangeResponse inEngine = write();
     first.stop();
@@ -125,6 +127,7 @@ final class PostgresRecoveryIT {
   }
 
   @Test
+  @Tag("soak")
   void seedWithUnknownProgressNeedsAnAcceptedLoss() throws Exception {
     RangeResponse all = write();
     first.stop();
@@ -138,6 +141,7 @@ final class PostgresRecoveryIT {
   }
 
   @Test
+  @Tag("soak")
   void removedMemberKeepsTheLastCopy() throws Exception {
     second.start();
     RangeResponse all = write();
@@ -187,6 +191,7 @@ final class PostgresRecoveryIT {
   }
 
   @Test
+  @Tag("soak")
   void distrustedSnapshotIsLoadedOnlyIfTheLossIsAccepted() throws Exception {
     RangeResponse all = write();
     replaceLogWithSnapshot(database);
@@ -203,6 +208,7 @@ final class PostgresRecoveryIT {
   }
 
   @Test
+  @Tag("soak")
   void addedLearnerKeepsItsId() throws Exception {
     cluster.forget(List.of(second));
     ClusterMember learner = cluster.add(true);

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -108,6 +109,7 @@ final class RebuildIT {
   }
 
   @Test
+  @Tag("soak")
   void leaderThatAMajorityContradictsIsRebuiltUntilItsLimit() throws Exception {
     try (Cluster cluster =
         Cluster.start(
@@ -148,6 +150,7 @@ final class RebuildIT {
   }
 
   @Test
+  @Tag("soak")
   void noMemberIsRebuiltIfAllHashesDiffer() throws Exception {
     try (Cluster cluster =
         Cluster.start(
@@ -226,6 +229,7 @@ final class RebuildIT {
   }
 
   @Test
+  @Tag("soak")
   void snapshotOfADivergedLeaderIsReplacedBeforeTheRebuild() throws Exception {
     try (PostgresServer database = PostgresServer.start();
         Cluster cluster =

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -75,6 +76,7 @@ final class RemediesIT {
   }
 
   @Test
+  @Tag("soak")
   void operatorKeepsTheDataOfACluster() throws Exception {
     try (Cluster cluster = Cluster.start("remedies", 3, folder, ROCKSDB)) {
       fill(cluster.leader());

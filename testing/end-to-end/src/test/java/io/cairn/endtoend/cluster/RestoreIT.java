@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,6 +75,7 @@ final class RestoreIT {
   }
 
   @Test
+  @Tag("soak")
   void heapOfARestoreDoesNotGrowWithTheBackup() throws Exception {
     Path backup = folder.resolve("backup.db");
     try (ServerProcess server =

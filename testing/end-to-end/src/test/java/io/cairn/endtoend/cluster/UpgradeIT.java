@@ -30,10 +30,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Follows {@code docs/operate/upgrade.md} with members of this build and of the previous release.
@@ -54,23 +54,24 @@ final class UpgradeIT {
     previous = PreviousRelease.launcher();
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"raft", "postgres"})
-  void clusterRollsForwardAndBackUnderLoad(String consensus) throws Exception {
-    if (consensus.equals("raft")) {
-      try (Cluster cluster = Cluster.prepare("upgrade-raft", 3, folder)) {
-        rollUnderLoad(cluster);
-      }
-    } else {
-      try (PostgresServer database = PostgresServer.start();
-          Cluster cluster =
-              Cluster.prepare(
-                  "upgrade-postgres",
-                  2,
-                  folder,
-                  PostgresClusterIT.flags(database, database.address()))) {
-        rollUnderLoad(cluster);
-      }
+  @Test
+  void clusterRollsForwardAndBackUnderLoad() throws Exception {
+    try (Cluster cluster = Cluster.prepare("upgrade-raft", 3, folder)) {
+      rollUnderLoad(cluster);
+    }
+  }
+
+  @Test
+  @Tag("soak")
+  void clusterOnPostgresRollsForwardAndBackUnderLoad() throws Exception {
+    try (PostgresServer database = PostgresServer.start();
+        Cluster cluster =
+            Cluster.prepare(
+                "upgrade-postgres",
+                2,
+                folder,
+                PostgresClusterIT.flags(database, database.address()))) {
+      rollUnderLoad(cluster);
     }
   }
 

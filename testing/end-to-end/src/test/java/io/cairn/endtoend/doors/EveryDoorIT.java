@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +64,7 @@ final class EveryDoorIT {
   }
 
   @Test
+  @Tag("soak")
   void localCluster() throws Exception {
     int first = sixFreePorts();
     Path certificates = directory.resolve("certs");

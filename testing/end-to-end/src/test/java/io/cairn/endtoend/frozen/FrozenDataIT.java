@@ -25,12 +25,17 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class FrozenDataIT {
   @TempDir Path directory;
 
+  /** The first and the last release, or all with {@code -Dcairn.exhaustive=true}. */
   static List<FrozenRelease> releases() throws IOException {
-    return FrozenRelease.listAll();
+    List<FrozenRelease> all = FrozenRelease.listAll();
+    var ends = List.of(new FrozenRelease("R3"), new FrozenRelease(Release.previous().name()));
+    return Boolean.getBoolean("cairn.exhaustive") ? all : ends;
   }
 
   static List<FrozenRelease> releasesThatRaise() throws IOException {
-    return releases().stream().filter(each -> Files.exists(each.report("raised"))).toList();
+    return FrozenRelease.listAll().stream()
+        .filter(each -> Files.exists(each.report("raised")))
+        .toList();
   }
 
   @Test

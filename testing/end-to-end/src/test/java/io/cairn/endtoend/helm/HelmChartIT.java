@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -283,6 +284,7 @@ final class HelmChartIT {
   }
 
   @Test
+  @Tag("soak")
   void largerReinstallKeepsDataCertificatesUsersAndArchive(@TempDir Path directory)
       throws Exception {
     try (Pods pods = new Pods(directory, "cairn", install("cairn", Helm.values("raft")))) {

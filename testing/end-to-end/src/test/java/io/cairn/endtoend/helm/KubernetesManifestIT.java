@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,7 @@ final class KubernetesManifestIT {
   }
 
   @Test
+  @Tag("soak")
   void podsFormAClusterThatSurvivesALostVolumeAndScalesUp() throws Exception {
     String text = Files.readString(MANIFEST);
     try (Pods pods = new Pods(directory, "cairn", Node.objects(text))) {

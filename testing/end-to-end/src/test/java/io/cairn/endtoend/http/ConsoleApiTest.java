@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -130,6 +131,7 @@ final class ConsoleApiTest {
   }
 
   @Test
+  @Tag("slow")
   void undosOfAMemberAreBounded(@TempDir Path directory) throws Exception {
     var faults = new WriteFaults();
     var release = new CompletableFuture<Void>();

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -105,6 +106,7 @@ final class IncidentIT {
   }
 
   @Test
+  @Tag("soak")
   void revisionsOfAnUndoReverseItWithoutItsRecord() throws Exception {
     long before = store.put("/g/key", "x");
     store.delete("/g/key");
@@ -145,6 +147,7 @@ final class IncidentIT {
   }
 
   @Test
+  @Tag("soak")
   void deletionOfMoreThanTheToolsHeapIsRead() throws Exception {
     try (HttpServer other =
             HttpServer.start(
@@ -180,6 +183,7 @@ final class IncidentIT {
   }
 
   @Test
+  @Tag("soak")
   void backupIsMeasuredLikeTheStoreAndOutlastsACompaction() throws Exception {
     IntStream.range(0, 5).forEach(_ -> store.put("/c/hot", "1234"));
     store.put("/c/gone", "x");
@@ -249,6 +253,7 @@ final class IncidentIT {
   }
 
   @Test
+  @Tag("soak")
   void adviceForAFullStoreKeepsTheDeletedKeys() throws Exception {
     long before = store.put("/f/key", "x");
     store.delete("/f/key");

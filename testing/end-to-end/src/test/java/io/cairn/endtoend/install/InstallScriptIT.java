@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -92,6 +93,7 @@ final class InstallScriptIT {
 
   /** The stub imitates GNU sha256sum in a Spanish locale. */
   @Test
+  @Tag("soak")
   void languageOfTheUserDoesNotMatter() throws Exception {
     Path command = Files.createDirectory(home.resolve("bin")).resolve("sha256sum");
     Files.writeString(
@@ -110,6 +112,7 @@ final class InstallScriptIT {
   }
 
   @Test
+  @Tag("soak")
   void pluginsSurviveARunThatWasKilled() throws Exception {
     var _ = asUser(Archive.home(), "/mnt/install.sh");
     var _ = asUser(Archive.home(), "mkdir", "/srv/.local/lib/cairn/plugins");

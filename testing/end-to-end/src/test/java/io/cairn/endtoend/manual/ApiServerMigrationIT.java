@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ final class ApiServerMigrationIT {
   }
 
   @Test
+  @Tag("soak")
   void runningApiServerMovesToCairnAndBackAndItsWatchMissesNothing() throws Exception {
     ManualPage page = ManualPage.read(PAGE);
 

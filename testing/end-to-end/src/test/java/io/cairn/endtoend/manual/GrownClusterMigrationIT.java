@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The commands of {@code migrate.md} move the cluster of {@code grown-etcd.sh} to Cairn and back.
  */
 @Concurrent
+@Tag("soak")
 final class GrownClusterMigrationIT {
   private final Machines machines = new Machines();
   @TempDir Path directory;
@@ -32,7 +33,6 @@ final class GrownClusterMigrationIT {
   }
 
   @Test
-  @Tag("soak")
   void clusterSwitchesThereAndBackWithALargeDeletion() throws Exception {
     ManualPage page = moveInAndFollowBack(100);
 

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -78,6 +79,7 @@ final class PostgresCopiesIT {
   }
 
   @Test
+  @Tag("soak")
   void restoreKeepsTheDumpedKeysAndUsesNoRevisionTwice() throws Exception {
     RangeResponse dumped;
     long lost;

@@ -10,11 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of {@code several-stores.md} move the events and leases of a real API server. */
 @Concurrent
+@Tag("soak")
 final class SeveralStoresIT {
   private static final String PAGE = "operate/several-stores.md";
   private static final String MAIN_STORE =

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Every metric named in the manual, the alert rules or the dashboard exists. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the metrics of the process need Linux's /proc")
+@Tag("slow")
 final class MonitoringFilesTest {
   @TempDir Path folder;
 

@@ -20,10 +20,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An embedded server publishes its metrics to the host program's OpenTelemetry SDK. */
+@Tag("slow")
 final class OpenTelemetryTest {
   @TempDir Path folder;
 

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * with client certificates, and two members that use SRV records and the Java trust store.
  */
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
+@Tag("slow")
 final class TlsFoundingTest {
   private static final String NAME_SERVER = "java.naming.provider.url";
   private static final String TRUST_STORE = "javax.net.ssl.trustStore";

@@ -25,6 +25,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -133,6 +134,7 @@ final class WrongServersIT {
 
   /** Most rules have no wrong server of their own. None may pass if every response is void. */
   @Test
+  @Tag("soak")
   void everyOtherRuleFailsAServerThatSaysNothing() throws Exception {
     Fault blank =
         new Fault() {

@@ -29,7 +29,7 @@ final class SimulationIT {
 
   @Test
   void seedsKeepAllPromises() throws IOException, InterruptedException {
-    String seeds = System.getProperty("cairn.simulation.seeds", "60");
+    String seeds = System.getProperty("cairn.simulation.seeds", "20");
     String base = System.getProperty("cairn.simulation.base", Long.toString(Seeds.baseOfThisRun()));
 
     int code = new CairnSim(out()).run(List.of("seeds", seeds, base));

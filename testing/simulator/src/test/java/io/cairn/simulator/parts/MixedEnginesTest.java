@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the durable production engines together in one cluster. */
-@Tag("slow")
+@Tag("soak")
 final class MixedEnginesTest extends SimulationConformance {
   @Override
   protected Parts parts() {

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cairn.conformancetests.consensus.ConsensusExamination;
 import io.cairn.conformancetests.report.Outcome;
 import io.cairn.conformancetests.report.Report;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The PostgreSQL engine satisfies the consensus contract on a simulated database. */
+@Tag("slow")
 final class PostgresKitTest {
   @Test
   void engineKeepsEveryRuleThatAppliesToASharedLog() {

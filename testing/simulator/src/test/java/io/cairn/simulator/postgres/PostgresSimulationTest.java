@@ -11,6 +11,7 @@ import io.cairn.simulator.run.Swarm;
 import java.util.EnumSet;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Whole clusters on a simulated database uphold their guarantees, and planted bugs in the journal
  * are found. {@code -Dcairn.postgres.seeds=n} runs more seeds.
  */
+@Tag("slow")
 final class PostgresSimulationTest {
   private static final int SEEDS_FOR_A_BUG = 40;
 

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -31,6 +32,7 @@ final class ArchiveSimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void archiveContinuesAcrossLeadersSnapshotsCompactionsAndExpiries() {
     List<Fault.Timed> absences = new ArrayList<>();
     for (int i = 0; i < 9; i++) {

@@ -24,10 +24,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tenants of equal size fill a store, and keep writing while its members crash and restart. */
+@Tag("slow")
 final class FullStoreTest {
   private static final long MILLI = 1_000_000;
   private static final long QUOTA = 1 << 20;

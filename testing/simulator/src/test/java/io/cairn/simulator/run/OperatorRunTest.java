@@ -29,7 +29,7 @@ final class OperatorRunTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("soak")
   void everyIncidentIsSurvived() {
     Set<String> reached = new TreeSet<>();
     for (long seed = 3; seed <= 24; seed++) {

@@ -40,7 +40,7 @@ final class RebuildSimulationTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("soak")
   void damagedAndDeletedEnginesAreRebuilt() {
     List<Fault.Timed> faults = new ArrayList<>();
     for (int i = 0; i < 6; i++) {

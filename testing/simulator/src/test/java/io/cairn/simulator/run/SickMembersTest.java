@@ -4,10 +4,12 @@ package io.cairn.simulator.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.environment.SplitMixRng;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs whole clusters in which one member at a time is sick. */
+@Tag("slow")
 final class SickMembersTest {
   @ParameterizedTest(name = "-Dcairn.seed={0}")
   @MethodSource("io.cairn.conformancetests.Seeds#ofThisRun")

@@ -66,6 +66,7 @@ final class SimulationTest {
 
   /** A short version of {@code cairn-sim watchers}. */
   @Test
+  @Tag("slow")
   void watchersReceiveEverythingWhileOthersNeverRead() {
     Outcome outcome = Simulation.run(Swarm.watchers(1, 2, 60));
 
@@ -83,6 +84,7 @@ final class SimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void leasesLiveLongEnoughToBeCheckpointedWhileLeadersArePaused() {
     Outcome outcome = Simulation.run(Swarm.leases(1));
 
@@ -92,6 +94,7 @@ final class SimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void reducedScaleReachesWhatNeedsMinutesAndGigabytesInProduction() {
     List<Fault.Timed> absences = new ArrayList<>();
     for (long at = 1_000; at < 20_000; at += 2_000) {
