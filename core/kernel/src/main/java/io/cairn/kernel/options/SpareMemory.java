@@ -13,7 +13,7 @@ public interface SpareMemory {
 
   /**
    * Returns how much memory the member may currently borrow in total, including the {@code
-   * borrowedBytes} that it already holds. This method is called on a lane about once a second while
+   * borrowedBytes} that it already holds. This method is called on a lane up to once a second while
    * the member has borrowed memory or wants to borrow. It may block briefly.
    */
   long limitBytes(long borrowedBytes);

@@ -7,23 +7,56 @@ import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.store.Bytes;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import java.util.ArrayDeque;
-import java.util.Objects;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue of segments, and the tables of their records. Eviction is first in, first out, with a
- * second chance: a sweep of the oldest segment moves the records that have been read to the end.
+ * A queue of segments, and the tables of their records. A large record has a segment of its own.
+ *
+ * <p>Space is made by a <em>sweep</em>, which removes a segment and moves some of its records to
+ * the end of the queue. While there is much waste, the segment with the most is swept, and keeps
+ * its current records. Otherwise the queue grows. At its limit, eviction is first in, first out,
+ * with a second chance for the records that have been read.
+ *
+ * <p>Segments begin outside the heap, where memory is reused at once and readers get copies. One
+ * that is read much moves to the heap, where a hit costs no copy.
  *
  * <p><b>Threads.</b> Lookups take no lock, and may miss a record during a change. The other methods
- * hold a lock while they copy a record, sweep a segment or rebuild one small table.
+ * hold a lock while they copy a record, sweep or move a segment, or rebuild one small table.
  */
 @ThreadSafe
 final class CacheQueue implements AutoCloseable {
+  /** What is known of the reads of a new record. */
+  enum Demand {
+    /** Nothing. The record counts as current. */
+    NONE,
+    /** The record is current, and is read repeatedly. */
+    CURRENT,
+    /** The record has been replaced, and is read repeatedly. */
+    HISTORY
+  }
+
+  /** Which records a sweep keeps. */
+  private enum Keep {
+    NOTHING,
+    READ,
+    READ_OR_CURRENT
+  }
+
   private static final VarHandle RING = MethodHandles.arrayElementVarHandle(CacheSegment[].class);
 
+  // The waste that is tolerated: an eighth of the rest, and more for small records, which cost more
+  // to move for their size. Sweeps then copy a record about three times, and a small one once.
+  private static final int WASTE_DIVISOR = 8;
+  private static final int WASTE_BYTES_PER_RECORD = 128;
+  private static final int WASTE_SEGMENTS_MIN = 2;
+
+  private static final int SWEEPS_PER_INSERTION_MAX = 8;
+
   private final int segmentBytes;
-  private final SpareMemory heap;
   private final TimeSource time;
   private final CacheTables tables = new CacheTables(this::segmentOf);
 
@@ -33,14 +66,16 @@ final class CacheQueue implements AutoCloseable {
   private volatile long bytes;
 
   // Guarded by this.
-  private final ArrayDeque<CacheSegment> segments = new ArrayDeque<>();
+  private final List<CacheSegment> segments = new ArrayList<>();
 
+  private @Nullable CacheSegment open;
   private int nextNumber;
   private int records;
+  private long capacityBytes;
+  private long wasteBytes;
+  private int wasteRecords;
 
-  /** An empty queue that keeps segments on the heap for as long as {@code heap} has arrays. */
-  CacheQueue(int segmentBytes, SpareMemory heap, TimeSource time) {
-    this.heap = heap;
+  CacheQueue(int segmentBytes, TimeSource time) {
     this.segmentBytes = segmentBytes;
     this.time = time;
   }
@@ -89,102 +124,125 @@ final class CacheQueue implements AutoCloseable {
     }
   }
 
-  /** Denies a record its second chance. */
-  void replaced(long main, int sub) {
+  /** Whether {@link #find} would probably return a record. */
+  boolean has(long main, int sub) {
     try {
-      long entry = bytes == 0 ? 0 : entryOf(main, sub);
-      CacheSegment segment = segmentOf(entry);
-      if (segment != null) {
-        segment.markReplaced(CacheSlots.offset(entry));
-      }
+      return bytes != 0 && entryOf(main, sub) != 0;
     } catch (IllegalStateException freedMeanwhile) {
-      // If the record is still cached, it grows old instead.
+      return false;
+    }
+  }
+
+  /** Turns a record into waste. */
+  synchronized void replaced(long main, int sub) {
+    long entry = bytes == 0 ? 0 : entryOf(main, sub);
+    CacheSegment segment = segmentOf(entry);
+    if (segment != null) {
+      countWaste(segment, -1);
+      segment.markReplaced(CacheSlots.offset(entry));
+      countWaste(segment, 1);
+    }
+  }
+
+  /** Turns all records into waste. */
+  synchronized void replacedAll() {
+    open = null;
+    for (CacheSegment segment : segments) {
+      countWaste(segment, -1);
+      segment.markAllReplaced();
+      countWaste(segment, 1);
     }
   }
 
   /**
-   * Adds a record that fits into a segment, if there is space for it within {@code limitBytes}.
+   * Adds a record, and returns false if there is no space for it within {@code limitBytes}.
    *
-   * @param mayEvict whether one segment may be swept to make space
-   * @param marks whether the record survives its first sweep
+   * @param mayEvict whether the oldest segment may lose its current records to make space
    */
-  synchronized void insert(
-      long main, int sub, Bytes record, long limitBytes, boolean mayEvict, boolean marks) {
-    int size = CacheSegment.HEADER + record.length();
+  synchronized boolean insert(
+      long main, int sub, Bytes record, long limitBytes, boolean mayEvict, Demand demand) {
     if (entryOf(main, sub) != 0) {
-      return;
+      return true;
     }
     // The limit may have fallen by gigabytes. That excess is left to trim(), which works in steps.
     long bytesMax = Math.max(limitBytes, bytes);
-    if (!newestFits(size)) {
-      if (bytes + segmentBytes <= limitBytes) {
-        add(newSegment(null));
-      } else if (mayEvict && !segments.isEmpty()) {
-        sweep(true, true);
-      }
+    int size = CacheSegment.sizeOf(record);
+    CacheSegment target =
+        size > segmentBytes / 4
+            ? spaceForLarge(size, limitBytes, mayEvict)
+            : spaceFor(size, limitBytes, mayEvict);
+    if (target == null) {
+      return false;
     }
-    if (newestFits(size)) {
-      CacheSegment newest = segments.getLast();
-      int at = newest.append(main, sub, record);
-      enter(newest, at);
-      if (marks) {
-        newest.markRead(at);
-      }
+    int at = target.append(main, sub, record);
+    enter(target, at);
+    if (demand != Demand.NONE) {
+      target.markRead(at);
+    }
+    if (demand == Demand.HISTORY) {
+      target.markHistory(at);
     }
     while (bytes > bytesMax) {
-      sweep(false, false);
+      sweep(segments.getFirst(), Keep.NOTHING, false);
     }
+    return true;
   }
 
   /**
-   * Frees the oldest segment if the queue exceeds {@code limitBytes}, or sweeps it if it was
-   * created before {@code nanos}. Returns whether it did either.
+   * Sweeps one segment if the queue exceeds {@code limitBytes}, or has more waste than insertions
+   * need, or has records that may have had no reader since {@code nanos}. Returns whether it did.
+   *
+   * @param keepsCurrent whether current records stay without readers
    */
-  synchronized boolean trim(long limitBytes, long nanos) {
-    boolean isDue =
-        !segments.isEmpty() && (bytes > limitBytes || segments.getFirst().createdNanos - nanos < 0);
-    if (isDue) {
-      sweep(bytes <= limitBytes, false);
+  synchronized boolean trim(long limitBytes, long nanos, boolean keepsCurrent) {
+    if (bytes > limitBytes) {
+      sweep(segments.getFirst(), Keep.NOTHING, false);
+      return true;
     }
-    return isDue;
-  }
-
-  /** Receives records while the queue's lock is held. */
-  @FunctionalInterface
-  interface Receiver {
-    void accept(long main, int sub, Bytes record);
-  }
-
-  /** Passes on the current records that have been read since the last call. */
-  void reportReads(Receiver receiver) {
-    for (CacheSegment segment : ring) {
-      if (segment != null) {
-        reportReads(segment, receiver);
-      }
+    if (wasteBytes > 2 * wasteBytesMax()) {
+      sweep(mostWasteful(), Keep.READ_OR_CURRENT, false);
+      return true;
     }
-  }
-
-  private synchronized void reportReads(CacheSegment segment, Receiver receiver) {
-    if (!segment.isRetired() && segment.hasBeenRead()) {
-      for (int at = 0; at < segment.used(); at += segment.sizeAt(at)) {
-        if (segment.isWanted(at)) {
-          receiver.accept(
-              segment.mainAt(at), segment.subAt(at), Objects.requireNonNull(segment.recordAt(at)));
+    for (CacheSegment segment : segments) {
+      boolean isOld = segment.createdNanos - nanos < 0;
+      if ((isOld && (segment.hasHistory() || !keepsCurrent)) || mustRenumber(segment)) {
+        // In a segment of the same age, a record would be swept again before anyone could read it.
+        if (open != null && open.createdNanos - nanos < 0) {
+          open = null;
         }
+        sweep(segment, keepsCurrent ? Keep.READ_OR_CURRENT : Keep.READ, false);
+        return true;
       }
-      segment.forgetReads();
     }
+    return false;
   }
 
-  /** Whether a third of the records have been replaced. */
-  boolean isWasteful() {
-    long replaced = 0;
-    for (CacheSegment segment : ring) {
-      replaced += segment == null ? 0 : segment.replacedRecords();
+  /** Moves one cold segment off the heap, or a hot one onto it. Returns whether it did. */
+  synchronized boolean relocate(SpareMemory heap) {
+    boolean hasArrays = true;
+    for (int i = 0; i < segments.size(); i++) {
+      CacheSegment segment = segments.get(i);
+      byte[] array = null;
+      if (hasArrays && !segment.isOnHeap() && segment.isHot()) {
+        array = heap.tryAllocate(segment.capacity());
+        hasArrays = array != null;
+      }
+      if (array != null || (segment.isOnHeap() && segment.isCold())) {
+        CacheSegment copy = segment.copyTo(array);
+        segments.set(i, copy);
+        open = segment.equals(open) ? copy : open;
+        RING.setRelease(ring, copy.number & (ring.length - 1), copy);
+        segment.retire();
+        segment.free();
+        return true;
+      }
     }
-    synchronized (this) {
-      return 3 * replaced > records;
-    }
+    return false;
+  }
+
+  /** Lets earlier reads count less for {@link #relocate}. */
+  synchronized void cool() {
+    segments.forEach(CacheSegment::cool);
   }
 
   @Override
@@ -193,6 +251,7 @@ final class CacheQueue implements AutoCloseable {
     segments.forEach(CacheSegment::retire);
     segments.forEach(CacheSegment::free);
     segments.clear();
+    wasteBytes = 0;
     tables.close();
   }
 
@@ -230,68 +289,142 @@ final class CacheQueue implements AutoCloseable {
     return entry != 0 && segment != null && segment.number == number ? segment : null;
   }
 
-  private boolean newestFits(int size) {
-    return !segments.isEmpty() && segments.getLast().fits(size);
+  private @Nullable CacheSegment spaceFor(int size, long limitBytes, boolean mayEvict) {
+    for (int i = 0; i < SWEEPS_PER_INSERTION_MAX && !openFits(size) && isWasteful(); i++) {
+      sweep(mostWasteful(), Keep.READ_OR_CURRENT, true);
+    }
+    if (!openFits(size)) {
+      if (bytes + segmentBytes <= limitBytes) {
+        return add(new CacheSegment(takeNumber(), time.nanos(), segmentBytes));
+      } else if (mayEvict && !segments.isEmpty()) {
+        sweep(segments.getFirst(), Keep.READ, true);
+      }
+    }
+    return openFits(size) ? open : null;
+  }
+
+  private @Nullable CacheSegment spaceForLarge(int size, long limitBytes, boolean mayEvict) {
+    long before = bytes;
+    for (int i = 0; i < SWEEPS_PER_INSERTION_MAX && before - bytes < size && isWasteful(); i++) {
+      sweep(mostWasteful(), Keep.READ_OR_CURRENT, false);
+    }
+    if (mayEvict && bytes + size > limitBytes && size < bytes) {
+      sweep(segments.getFirst(), Keep.READ, false);
+    }
+    return bytes + size <= limitBytes
+        ? add(new CacheSegment(takeNumber(), time.nanos(), size))
+        : null;
+  }
+
+  private boolean openFits(int size) {
+    return open != null && open.fits(size);
+  }
+
+  private boolean isWasteful() {
+    return wasteBytes > wasteBytesMax();
+  }
+
+  private long wasteBytesMax() {
+    long rest = capacityBytes - wasteBytes;
+    long forRecords = (long) (records - wasteRecords) * WASTE_BYTES_PER_RECORD;
+    return Math.max(
+        (long) WASTE_SEGMENTS_MIN * segmentBytes,
+        rest / WASTE_DIVISOR + Math.min(rest, forRecords));
+  }
+
+  private void countWaste(CacheSegment segment, int sign) {
+    wasteBytes += (long) sign * segment.wasteBytes();
+    wasteRecords += sign * segment.wasteRecords();
+  }
+
+  private CacheSegment mostWasteful() {
+    return Collections.max(
+        segments, Comparator.comparingDouble(each -> (double) each.wasteBytes() / each.capacity()));
   }
 
   /**
-   * Removes the oldest segment. Its wanted records move to the newest segment, and then to a
-   * successor, which may take over its memory.
+   * Removes a segment. The records that it keeps move to the open segment, and then to a successor,
+   * which may take over its memory.
    *
    * @param keepsMemory whether it gets a successor even if no record needs one
    */
-  private void sweep(boolean keepsWanted, boolean keepsMemory) {
-    CacheSegment swept = segments.removeFirst();
-    swept.retire();
-    RING.setRelease(ring, swept.number & (ring.length - 1), (CacheSegment) null);
-    records -= swept.records();
+  private void sweep(CacheSegment swept, Keep keep, boolean keepsMemory) {
+    remove(swept);
+    boolean isUsual = swept.capacity() == segmentBytes;
+    boolean keepsCurrent = keep == Keep.READ_OR_CURRENT && swept.wasteBytes() < swept.used();
+    int end = keepsCurrent || (keep != Keep.NOTHING && swept.hasBeenRead()) ? swept.used() : 0;
+    CacheSegment target = isUsual ? open : null;
     boolean hasSuccessor = false;
-    int end = keepsWanted && swept.hasBeenRead() ? swept.used() : 0;
     for (int at = 0, size; at < end; at += size) {
       size = swept.sizeAt(at);
-      if (swept.isWanted(at)) {
-        // In a segment of the same age, the record would be swept again before anyone could read
-        // it.
-        if (!hasSuccessor && (!newestFits(size) || isOlderHalf(segments.getLast(), swept))) {
-          add(newSegment(swept));
+      if (swept.isRead(at) || (keepsCurrent && !swept.isReplaced(at))) {
+        if (target == null || !target.fits(size)) {
+          target = add(successorOf(swept));
           hasSuccessor = true;
         }
-        enter(segments.getLast(), segments.getLast().append(swept, at, size));
+        int to = target.append(swept, at, size);
+        enter(target, to);
+        if (swept.isReplaced(at)) {
+          target.markHistory(to);
+        }
       }
     }
-    if (!hasSuccessor && keepsMemory) {
-      add(newSegment(swept));
+    if (keepsMemory && isUsual && !hasSuccessor) {
+      var _ = add(successorOf(swept));
     }
     tables.shrink(records);
     countBytes();
     swept.free();
   }
 
-  private CacheSegment newSegment(@Nullable CacheSegment swept) {
-    byte[] array = heap.tryAllocate(segmentBytes);
-    if (array != null) {
-      return new CacheSegment(nextNumber, time.nanos(), array);
-    }
-    return swept == null || swept.isOnHeap()
-        ? new CacheSegment(nextNumber, time.nanos(), segmentBytes)
-        : new CacheSegment(nextNumber, time.nanos(), swept);
+  private CacheSegment successorOf(CacheSegment swept) {
+    return swept.isOnHeap()
+        ? new CacheSegment(takeNumber(), time.nanos(), swept.capacity())
+        : new CacheSegment(takeNumber(), time.nanos(), swept);
   }
 
-  private boolean isOlderHalf(CacheSegment segment, CacheSegment oldest) {
-    return segment.createdNanos - oldest.createdNanos < time.nanos() - segment.createdNanos;
-  }
-
-  private void add(CacheSegment segment) {
-    tables.purgeBefore(segment.number);
-    nextNumber = (segment.number + 1) & CacheSlots.SEGMENT_MASK;
-    if (segments.size() == ring.length) {
+  /** Returns the next number whose place in the ring is free. */
+  private int takeNumber() {
+    if (2 * segments.size() >= ring.length) {
       @Nullable CacheSegment[] larger = new CacheSegment[2 * ring.length];
       segments.forEach(each -> larger[each.number & (larger.length - 1)] = each);
       ring = larger;
     }
-    segments.addLast(segment);
+    int number;
+    do {
+      number = nextNumber;
+      nextNumber = (number + 1) & CacheSlots.SEGMENT_MASK;
+      tables.purgeBefore(number);
+    } while (ring[number & (ring.length - 1)] != null);
+    return number;
+  }
+
+  /** The tables need half of the numbers to purge a segment's entries, before its own recurs. */
+  private boolean mustRenumber(CacheSegment segment) {
+    return ((nextNumber - segment.number) & CacheSlots.SEGMENT_MASK) > CacheSlots.SEGMENT_MASK / 4;
+  }
+
+  private CacheSegment add(CacheSegment segment) {
+    segments.add(segment);
+    if (segment.capacity() == segmentBytes) {
+      open = segment;
+    }
+    capacityBytes += segment.capacity();
     RING.setRelease(ring, segment.number & (ring.length - 1), segment);
     countBytes();
+    return segment;
+  }
+
+  private void remove(CacheSegment segment) {
+    segments.remove(segment);
+    if (segment.equals(open)) {
+      open = null;
+    }
+    segment.retire();
+    RING.setRelease(ring, segment.number & (ring.length - 1), (CacheSegment) null);
+    records -= segment.records();
+    capacityBytes -= segment.capacity();
+    countWaste(segment, -1);
   }
 
   private void enter(CacheSegment segment, int at) {
@@ -300,9 +433,9 @@ final class CacheQueue implements AutoCloseable {
   }
 
   private void countBytes() {
-    long counted = segments.isEmpty() ? 0 : (long) segments.size() * segmentBytes + tables.bytes();
-    if (counted
-        != bytes) { // Each lookup reads this field, and a write evicts it from their caches.
+    long counted = segments.isEmpty() ? 0 : capacityBytes + tables.bytes();
+    // Each lookup reads this field, and a write evicts it from their caches.
+    if (counted != bytes) {
       bytes = counted;
     }
   }

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * A block of memory with records of a {@link CacheQueue}, back to back. A record has its main
  * revision (8 bytes), its sub revision (4), its length (4), and its bytes.
  *
+ * <p>A replaced record is <em>waste</em>, unless it was stored because it is still read. It is then
+ * <em>history</em>.
+ *
  * <p><b>Threads.</b> Readers take no lock. A segment only grows until it is retired. An array on
  * the heap is never reused, so readers get slices of it. Memory outside the heap passes to another
  * segment. A reader therefore copies from it first, and discards the copy if the segment has been
@@ -27,7 +30,7 @@ final class CacheSegment {
   private static final int AT_SUB = 8;
   private static final int AT_LENGTH = 12;
 
-  /** A mark covers 32 bytes. Tiny records may share one, which only affects eviction. */
+  /** A mark covers 32 bytes, and no record takes less. */
   private static final int MARK_BITS = 5;
 
   private static final VarHandle LONG =
@@ -43,13 +46,18 @@ final class CacheSegment {
   /** Null outside the heap. Calls on two kinds of buffer would be slow for readers. */
   private final byte @Nullable [] array;
 
-  // Any thread sets marks with plain writes. A lost mark evicts one record early or late.
+  // Any thread changes these two with plain writes. A lost write evicts one record, or moves the
+  // segment, early or late.
   private final long[] read;
-  private final long[] replaced;
+  private long servedBytes;
 
   // Guarded by the queue's lock.
+  private final long[] replaced;
   private int used;
   private int records;
+  private int wasteBytes;
+  private int wasteRecords;
+  private boolean hasHistory;
 
   /** Null if the memory is on the heap, or has passed to another segment. */
   private @Nullable Arena arena;
@@ -86,6 +94,37 @@ final class CacheSegment {
     this.replaced = new long[read.length];
   }
 
+  /** The bytes that a record takes in a segment. */
+  static int sizeOf(Bytes record) {
+    return sizeOf(record.length());
+  }
+
+  private static int sizeOf(int length) {
+    return Math.max(HEADER + length, 1 << MARK_BITS);
+  }
+
+  /** A copy that can take this segment's place: in {@code heap}, or else outside the heap. */
+  CacheSegment copyTo(byte @Nullable [] heap) {
+    CacheSegment copy =
+        heap == null
+            ? new CacheSegment(number, createdNanos, capacity())
+            : new CacheSegment(number, createdNanos, heap);
+    copy.bytes.put(0, bytes, 0, used);
+    System.arraycopy(read, 0, copy.read, 0, read.length);
+    System.arraycopy(replaced, 0, copy.replaced, 0, replaced.length);
+    copy.servedBytes = servedBytes;
+    copy.used = used;
+    copy.records = records;
+    copy.wasteBytes = wasteBytes;
+    copy.wasteRecords = wasteRecords;
+    copy.hasHistory = hasHistory;
+    return copy;
+  }
+
+  int capacity() {
+    return bytes.capacity();
+  }
+
   boolean isOnHeap() {
     return array != null;
   }
@@ -119,7 +158,7 @@ final class CacheSegment {
   }
 
   int sizeAt(int at) {
-    return HEADER + intAt(at + AT_LENGTH);
+    return sizeOf(intAt(at + AT_LENGTH));
   }
 
   /** Returns a record, or null if it may have been overwritten. */
@@ -127,6 +166,10 @@ final class CacheSegment {
     int length = intAt(at + AT_LENGTH);
     if (length < 0 || length > bytes.capacity() - at - HEADER) {
       return null;
+    }
+    // The count has a ceiling, so that the readers of a busy segment seldom write.
+    if (servedBytes < 2L * bytes.capacity()) {
+      servedBytes += length;
     }
     if (array != null) {
       return Bytes.of(array, at + HEADER, length);
@@ -143,30 +186,71 @@ final class CacheSegment {
     }
   }
 
-  void forgetReads() {
-    Arrays.fill(read, 0);
+  /** Whether readers take the segment's size about every three seconds. One scan is too little. */
+  boolean isHot() {
+    return servedBytes >= 3L * capacity() / 2;
   }
 
+  /** Whether the segment has had no reader for about a minute. */
+  boolean isCold() {
+    return servedBytes == 0;
+  }
+
+  /** Lets earlier reads count less. It is called once a second. */
+  void cool() {
+    servedBytes = servedBytes * 3 / 4;
+  }
+
+  /** Turns a current record into waste. Only a later read can save it. */
   void markReplaced(int at) {
-    replaced[wordOf(at)] |= bitOf(at);
+    if (!isReplaced(at)) {
+      replaced[wordOf(at)] |= bitOf(at);
+      read[wordOf(at)] &= ~bitOf(at);
+      wasteBytes += sizeAt(at);
+      wasteRecords++;
+    }
   }
 
-  /** Whether a record deserves a second chance. */
-  boolean isWanted(int at) {
-    return has(read, at) && !has(replaced, at);
+  /** Turns all records into waste. Nothing may be appended afterwards. */
+  void markAllReplaced() {
+    Arrays.fill(replaced, -1);
+    Arrays.fill(read, 0);
+    wasteBytes = used;
+    wasteRecords = records;
+  }
+
+  void markHistory(int at) {
+    replaced[wordOf(at)] |= bitOf(at);
+    hasHistory = true;
+  }
+
+  boolean isRead(int at) {
+    return has(read, at);
+  }
+
+  boolean isReplaced(int at) {
+    return has(replaced, at);
+  }
+
+  boolean hasHistory() {
+    return hasHistory;
   }
 
   boolean hasBeenRead() {
     return Arrays.stream(read).anyMatch(marks -> marks != 0);
   }
 
-  int replacedRecords() {
-    return Arrays.stream(replaced).mapToInt(Long::bitCount).sum();
+  int wasteRecords() {
+    return wasteRecords;
+  }
+
+  int wasteBytes() {
+    return wasteBytes;
   }
 
   /** Appends a record, and returns its offset. */
   int append(long main, int sub, Bytes record) {
-    int at = reserve(HEADER + record.length());
+    int at = reserve(sizeOf(record));
     bytes
         .putLong(at, main)
         .putInt(at + AT_SUB, sub)

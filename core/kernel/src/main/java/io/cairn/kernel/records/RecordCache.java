@@ -3,30 +3,39 @@ package io.cairn.kernel.records;
 
 import io.cairn.internal.Scale;
 import io.cairn.kernel.options.SpareMemory;
+import io.cairn.kernel.records.CacheQueue.Demand;
 import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.store.Bytes;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches records by revision.
+ * Caches records by revision, in two queues.
  *
- * <p>A record enters one of two queues. The <em>own</em> queue has a fixed size, and takes what is
- * read, or leaves the recent log. The <em>borrowed</em> queue takes records whose reads repeat
- * quickly ({@link CacheAdmission}), in memory that the machine can spare. Writes never displace
- * those. While the cache is in use, a lane moves such records there once a second, and trims that
- * queue to the working set.
+ * <p>The <em>borrowed</em> queue lies in memory that the machine can spare. While that memory is
+ * ample, it takes the current value of each key that leaves the recent log or is read, and keeps it
+ * until shortly after the key has changed. Any other record must earn its place by {@link
+ * RepeatedReads}. Only such a record displaces others, so values that do not fit cause no turnover.
  *
- * <p>The own queue turns over quickly, so it lies outside the heap, where memory is reused at once
- * and readers get copies. The borrowed queue begins on the heap, where a hit costs no copy.
+ * <p>The <em>own</em> queue has a fixed size, and takes the rest.
+ *
+ * <p>While the cache is in use, a lane adjusts it to the spare memory once a second.
  */
 @ThreadSafe
 public final class RecordCache implements AutoCloseable {
-  /** The age at which the unread records of a borrowed segment are evicted. */
+  /** The age at which records that need reads to stay are evicted, if they have had none. */
   static final long IDLE_NANOS = 300_000_000_000L;
+
+  /**
+   * Spare memory is ample from this multiple of the own queue on, which is 192 MB in a server. A
+   * container with less needs its free memory for the heap's peaks and for the engine's files.
+   */
+  static final int AMPLE_FACTOR = 24;
 
   private static final int SEGMENT_BYTES = 1 << 20;
 
@@ -35,51 +44,69 @@ public final class RecordCache implements AutoCloseable {
 
   private static final long TICK_NANOS = 1_000_000_000;
 
+  /** How seldom the spare memory is measured while less than an eighth of it is borrowed. */
+  private static final int TICKS_PER_MEASUREMENT = 5;
+
+  private static final long UNMEASURED = -1;
+
   private final long ownBytesMax;
   private final int segmentBytes;
   private final SpareMemory spare;
+  private final boolean hasLender;
   private final Scheduler scheduler;
   private final Lane lane;
   private final TimeSource time;
-  private final CacheAdmission admission;
+  private final RepeatedReads repeats;
+  private final Replacements replacements = new Replacements();
   private final CacheQueue own;
   private final CacheQueue borrowed;
 
   // Whether a tick is scheduled or running. The thread that sets this flag schedules the tick.
   private final AtomicBoolean isTicking = new AtomicBoolean();
 
-  // Written by the lane, and read by the threads that offer records.
-  private volatile long borrowedBytesMax;
+  // Written by the lane, and at first by a thread that offers a record. Any recent value will do.
+  private volatile long borrowedBytesMax = UNMEASURED;
+
+  // The recent log offers no more records before this revision. Written by the lane that flushes.
+  private volatile long offeredRevision;
+
+  // Only the lane uses this.
+  private int ticks;
 
   /** An empty cache that is maintained on {@code lane}. */
   public RecordCache(
       long ownBytesMax, SpareMemory spare, Scheduler scheduler, Lane lane, TimeSource time) {
-
     this.ownBytesMax = Math.min(ownBytesMax, BYTES_MAX);
     this.segmentBytes = (int) Math.min(SEGMENT_BYTES, ownBytesMax / 4);
     this.spare = spare;
+    this.hasLender = !spare.equals(SpareMemory.NONE);
     this.scheduler = scheduler;
     this.lane = lane;
     this.time = time;
-    this.admission = new CacheAdmission(time);
-    this.own = new CacheQueue(segmentBytes, SpareMemory.NONE, time);
-    this.borrowed = new CacheQueue((int) Math.min(ChunkSize.USUAL, 2L * segmentBytes), spare, time);
+    this.repeats = new RepeatedReads(time);
+    this.own = new CacheQueue(segmentBytes, time);
+    this.borrowed = new CacheQueue((int) Math.min(ChunkSize.USUAL, 2L * segmentBytes), time);
   }
 
   /**
    * Returns a record, or null on a miss. Never blocks.
    *
-   * @param isCurrent false for the previous value of an event, whose read does not keep it cached
+   * @param marks whether this read is a reason to keep the record
    */
-  public @Nullable Bytes find(long main, int sub, boolean isCurrent) {
-    Bytes record = borrowed.find(main, sub, isCurrent);
+  public @Nullable Bytes find(long main, int sub, boolean marks) {
+    Bytes record = borrowed.find(main, sub, marks);
     if (record == null) {
-      record = own.find(main, sub, isCurrent);
-      if (record != null && isCurrent) {
+      record = own.find(main, sub, marks);
+      if (record != null && marks) {
         startTicking();
       }
     }
     return record;
+  }
+
+  /** Whether {@link #find} would probably return a record. Never blocks, and copies nothing. */
+  public boolean has(long main, int sub) {
+    return borrowed.has(main, sub) || own.has(main, sub);
   }
 
   /** Looks up those of the first {@code count} revisions whose records {@code into} lacks. */
@@ -98,48 +125,77 @@ public final class RecordCache implements AutoCloseable {
    * cache would be filled with copies of what that log holds.
    */
   public void dropped(RecentView before, RecentView after) {
+    if (after.firstRevision() == before.firstRevision()) {
+      return;
+    }
     RecentCursor cursor = before.from(before.firstRevision());
     while (cursor != null && cursor.next() && cursor.main() < after.firstRevision()) {
       if (!cursor.isTombstone()) {
         written(cursor.main(), cursor.sub(), cursor.stored());
       }
     }
+    offeredRevision = after.firstRevision();
+    endTurn();
   }
 
-  /** Offers a record that has been written to the engine. */
-  public void written(long main, int sub, Bytes record) {
-    if (isCacheable(record)) {
-      own.insert(main, sub, record, ownBytesMax, true, false);
+  private void written(long main, int sub, Bytes record) {
+    long limit = limitBytes();
+    if (!isAmple(limit) || !borrowed.insert(main, sub, record, limit, false, Demand.NONE)) {
+      insertOwn(main, sub, record, true);
     }
+    startTicking();
+  }
+
+  /** Offers a record that recovery has read, and which may or may not be current. */
+  public void recovered(long main, int sub, Bytes record) {
+    insertOwn(main, sub, record, true);
   }
 
   /**
-   * Offers a record that has been read from the engine.
+   * Offers a record that a range has read from the engine.
    *
    * @param mayEvict whether the record may displace others
+   * @param isCurrent whether the record is the newest of its key; asked only if that matters
    */
-  public void read(long main, int sub, Bytes record, boolean mayEvict) {
-    if (!isCacheable(record)) {
-      return;
-    }
-    boolean isRepeated = admission.admits(main, sub, record.length());
-    long limit = borrowedBytesMax;
-    if (isRepeated && mayBorrow(limit)) {
-      borrowed.insert(main, sub, record, limit, mayEvict, true);
+  public void read(long main, int sub, Bytes record, boolean mayEvict, BooleanSupplier isCurrent) {
+    long limit = limitBytes();
+    boolean isBorrowed;
+    if (isRepeated(main, sub, record, limit)) {
+      Demand demand = isCurrent.getAsBoolean() ? Demand.CURRENT : Demand.HISTORY;
+      isBorrowed = borrowed.insert(main, sub, record, limit, mayEvict, demand);
     } else {
-      own.insert(main, sub, record, ownBytesMax, mayEvict, false);
+      isBorrowed =
+          isAmple(limit)
+              && borrowed.bytes() + 2L * segmentBytes <= limit
+              && isCurrent.getAsBoolean()
+              && borrowed.insert(main, sub, record, limit, false, Demand.NONE);
     }
-    if (isRepeated) {
-      startTicking();
+    if (!isBorrowed) {
+      insertOwn(main, sub, record, mayEvict);
+    }
+    startTicking();
+  }
+
+  /** Offers a previous value that has been read from the engine. It displaces no other record. */
+  public void readReplaced(long main, int sub, Bytes record) {
+    long limit = limitBytes();
+    if (isRepeated(main, sub, record, limit)) {
+      var _ = borrowed.insert(main, sub, record, limit, false, Demand.HISTORY);
+    }
+    startTicking();
+  }
+
+  /** Reports that the key of a record has been changed or deleted. */
+  @OnLane("apply")
+  public void replaced(long main, int sub) {
+    if (hasLender && replacements.add(main, sub)) {
+      endTurn();
     }
   }
 
-  /** Reports that the key of a record has been changed or deleted. Never blocks. */
-  public void replaced(long main, int sub) {
-    if (borrowed.bytes() > 0) {
-      borrowed.replaced(main, sub);
-      own.replaced(main, sub);
-    }
+  /** Reports that a snapshot has replaced the state, so that any key may have changed. */
+  public void replacedAll() {
+    borrowed.replacedAll();
   }
 
   public long ownBytesMax() {
@@ -160,43 +216,64 @@ public final class RecordCache implements AutoCloseable {
     borrowed.close();
   }
 
-  /** For a larger record, the copy costs much more than the lookup in the engine. */
-  private boolean isCacheable(Bytes record) {
-    return CacheSegment.HEADER + record.length() <= segmentBytes / 4;
+  /** A larger record would leave this queue too soon to repay its copy. */
+  private void insertOwn(long main, int sub, Bytes record, boolean mayEvict) {
+    if (CacheSegment.sizeOf(record) <= segmentBytes / 4) {
+      var _ = own.insert(main, sub, record, ownBytesMax, mayEvict, Demand.NONE);
+    }
+  }
+
+  private boolean isRepeated(long main, int sub, Bytes record, long limitBytes) {
+    return limitBytes > 4L * segmentBytes && repeats.includes(main, sub, record.length());
+  }
+
+  private boolean isAmple(long limitBytes) {
+    return limitBytes >= AMPLE_FACTOR * ownBytesMax;
+  }
+
+  private long limitBytes() {
+    long limit = borrowedBytesMax;
+    return limit == UNMEASURED ? measure() : limit;
+  }
+
+  private long measure() {
+    long limit = Math.min(spare.limitBytes(borrowed.bytes()), BYTES_MAX);
+    borrowedBytesMax = limit;
+    return limit;
+  }
+
+  private void endTurn() {
+    long[] pairs = replacements.endTurn(offeredRevision);
+    for (int i = 0; i < pairs.length && borrowed.bytes() > 0; i += 2) {
+      borrowed.replaced(pairs[i], (int) pairs[i + 1]);
+    }
   }
 
   private void startTicking() {
-    if (!isTicking.get()
-        && !spare.equals(SpareMemory.NONE)
-        && isTicking.compareAndSet(false, true)) {
+    if (hasLender && !isTicking.get() && isTicking.compareAndSet(false, true)) {
       lane.execute(this::tick);
     }
   }
 
-  private boolean mayBorrow(long limitBytes) {
-    return limitBytes > 4L * segmentBytes;
-  }
-
   private void tick() {
-    borrowedBytesMax = Math.min(spare.limitBytes(borrowed.bytes()), BYTES_MAX);
-    if (mayBorrow(borrowedBytesMax)) {
-      own.reportReads(this::promote);
+    if (ticks++ % Scale.count(TICKS_PER_MEASUREMENT) == 0
+        || borrowed.bytes() >= borrowedBytesMax / 8) {
+      var _ = measure();
     }
-    trim(time.nanos() - (borrowed.isWasteful() ? 0 : Scale.nanos(IDLE_NANOS)));
+    endTurn();
+    adjust(time.nanos() - Scale.nanos(IDLE_NANOS));
   }
 
-  /** Unites the working set, because a hit in the own queue costs a second lookup and a copy. */
-  private void promote(long main, int sub, Bytes record) {
-    if (admission.admits(main, sub, record.length())) {
-      borrowed.insert(main, sub, record, borrowedBytesMax, false, true);
-    }
-  }
-
-  /** Sweeps one segment in each task, so that the lane's other tasks run in between. */
-  private void trim(long nanos) {
-    if (borrowed.trim(borrowedBytesMax, nanos)) {
-      lane.execute(() -> trim(nanos));
+  /** Works on one segment in each task, so that the lane's other tasks run in between. */
+  private void adjust(long idleSinceNanos) {
+    long limit = borrowedBytesMax;
+    if (borrowed.trim(limit, idleSinceNanos, isAmple(limit))
+        || borrowed.relocate(spare)
+        || own.relocate(spare)) {
+      lane.execute(() -> adjust(idleSinceNanos));
     } else {
+      borrowed.cool();
+      own.cool();
       var _ = scheduler.after(TICK_NANOS, lane, this::tickIfInUse);
     }
   }

@@ -28,7 +28,7 @@ public final class CachePreload implements BiConsumer<Bytes, Bytes> {
   public void accept(Bytes key, Bytes record) {
     if (fits && key.length() == RevisionKey.length(false)) {
       RevisionKey revision = RevisionKey.parse(key);
-      cache.written(revision.main(), revision.sub(), record);
+      cache.recovered(revision.main(), revision.sub(), record);
     }
   }
 }

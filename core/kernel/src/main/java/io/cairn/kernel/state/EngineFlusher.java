@@ -374,6 +374,7 @@ public final class EngineFlusher implements FlushedEngine {
       State state = installed.get();
       engine = state.store().engine();
       committedRecords = state.recent();
+      cache.replacedAll();
       committedPutBytes = state.index().putBytes();
       committedIndex = state.appliedIndex();
       durableIndex = state.appliedIndex();

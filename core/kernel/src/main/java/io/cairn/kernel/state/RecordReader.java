@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * not found here.
  */
 @ThreadSafe
-public interface RecordReader {
+public interface RecordReader extends CachedRecords {
   /**
    * Looks up the first {@code count} revisions in memory, without blocking. Returns whether all
    * were found.
@@ -34,8 +34,7 @@ public interface RecordReader {
   void read(long[] mains, int[] subs, int count, @Nullable Bytes[] into);
 
   /**
-   * Reads a record that has been replaced. It is not cached for this, because it would displace
-   * current ones.
+   * Reads a record that has been replaced. It is cached only if such reads repeat.
    *
    * @return null if a compaction has removed the record, or if it is not in memory and the call
    *     must not block

@@ -2,6 +2,8 @@
 package io.cairn.kernel.state;
 
 import io.cairn.internal.Scale;
+import io.cairn.kernel.index.IndexReader;
+import io.cairn.kernel.index.KeyRecord;
 import io.cairn.kernel.records.RecordCache;
 import io.cairn.kernel.records.RecordFormat;
 import io.cairn.kernel.records.RevisionKey;
@@ -10,6 +12,7 @@ import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.KeyValueFormat;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -93,24 +96,46 @@ public final class StoredRecords implements RecordReader {
     for (Miss miss : misses) {
       Bytes record = into[miss.position()];
       if (record != null) {
-        cache.read(miss.main(), miss.sub(), record, mayEvict);
+        cache.read(miss.main(), miss.sub(), record, mayEvict, () -> isCurrent(miss, record));
       }
     }
   }
 
   @Override
   public @Nullable Bytes readReplaced(long main, int sub, boolean mayBlock) {
+    // A watcher that keeps up reads a previous value once, which is no reason to keep it.
     Bytes young = statePublisher.state().recent().find(main, sub);
-    @Nullable Bytes[] into = {young != null ? young : cache.find(main, sub, false)};
+    @Nullable Bytes[] into = {young != null ? young : cache.find(main, sub, mayBlock)};
     if (into[0] == null && mayBlock) {
       fetch(Arrays.asList(new Miss(main, sub, 0)), into);
+      Bytes record = into[0];
+      if (record != null) {
+        cache.readReplaced(main, sub, record);
+      }
     }
     return into[0];
   }
 
   @Override
+  public @Nullable Bytes findCached(long main, int sub) {
+    return cache.find(main, sub, false);
+  }
+
+  @Override
+  public boolean isCached(long main, int sub) {
+    return cache.has(main, sub);
+  }
+
+  @Override
   public void replaced(long main, int sub) {
     cache.replaced(main, sub);
+  }
+
+  private boolean isCurrent(Miss miss, Bytes record) {
+    try (StateView view = StateView.pin(statePublisher)) {
+      KeyRecord newest = view.keys().get(KeyValueFormat.key(record), IndexReader.LATEST);
+      return newest != null && newest.modRevision() == miss.main() && newest.sub() == miss.sub();
+    }
   }
 
   /** Reads the records listed in {@code misses} from the engine. */

@@ -5,6 +5,7 @@ import io.cairn.kernel.records.EventRuns;
 import io.cairn.kernel.records.RecentCursor;
 import io.cairn.kernel.records.RecentView;
 import io.cairn.kernel.records.RevisionKey;
+import io.cairn.kernel.state.CachedRecords;
 import io.cairn.kernel.state.FlushedEngine;
 import io.cairn.kernel.state.StatePublisher;
 import io.cairn.kernel.watch.BatchBuilder.Step;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class HistoryReader {
   private final StatePublisher statePublisher;
   private final FlushedEngine flushed;
+  private final CachedRecords cached;
   private final RetainedHistory retained;
 
   // Only the catch-up lane uses this.
@@ -35,11 +37,13 @@ final class HistoryReader {
   HistoryReader(
       StatePublisher statePublisher,
       FlushedEngine flushed,
+      CachedRecords cached,
       RetainedHistory retained,
       IndexSearches searches) {
     this.retained = retained;
     this.statePublisher = statePublisher;
     this.flushed = flushed;
+    this.cached = cached;
     this.searches = searches;
   }
 
@@ -238,6 +242,7 @@ final class HistoryReader {
   private StoredEvents stored(KeyRange range, long from, int fromSub, long to) {
     return new StoredEvents(
         flushed.engine(),
+        cached,
         statePublisher,
         retained,
         searches,

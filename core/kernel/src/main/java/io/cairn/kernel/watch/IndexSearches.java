@@ -2,6 +2,7 @@
 package io.cairn.kernel.watch;
 
 import io.cairn.internal.Scale;
+import io.cairn.kernel.index.IndexReader;
 import io.cairn.kernel.index.IndexView;
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.spi.environment.OnLane;
@@ -56,6 +57,9 @@ final class IndexSearches {
     Found found = known == null ? null : known.within(from, to);
     if (found != null) {
       return found;
+    }
+    if (index.count(range, IndexReader.LATEST) > stepsMax) {
+      return null;
     }
     int limit = Scale.count(RECORDS_MAX);
     List<RevisionKey> records = index.changes(range, from, to, limit, stepsMax);

@@ -4,6 +4,7 @@ package io.cairn.kernel.watch;
 import io.cairn.internal.Scale;
 import io.cairn.kernel.records.RecordFormat;
 import io.cairn.kernel.records.RevisionKey;
+import io.cairn.kernel.state.CachedRecords;
 import io.cairn.kernel.state.StatePublisher;
 import io.cairn.kernel.state.StateView;
 import io.cairn.kernel.state.Tables;
@@ -23,10 +24,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the events of a key range from the records of an engine. May block.
  *
- * <p>A scan also passes the events of other keys. If these outweigh the wanted ones, the cursor
- * asks the key index for the next wanted records, and reads only those. Watchers of different
- * ranges thus do not read each other's values. The search in the index may cost about as much as
- * the scan has wasted, so a range with very many keys loses little by it.
+ * <p>A scan also passes the events of other keys, and large values that the cache has. If these
+ * outweigh the others, the cursor asks the key index for the next wanted records, and reads only
+ * those, from the cache if it can. Watchers of different ranges thus do not read each other's
+ * values. The search in the index may cost about as much as the scan has wasted, so a range with
+ * very many keys loses little by it.
  */
 @OnLane("owner")
 final class StoredEvents implements EventCursor {
@@ -41,6 +43,7 @@ final class StoredEvents implements EventCursor {
   /** Before any scan, the index is tried for a range with very few keys and changes. */
   private static final int FIRST_STEPS_MAX = 4096;
 
+  private final CachedRecords cached;
   private final StatePublisher statePublisher;
   private final RetainedHistory retained;
   private final IndexSearches searches;
@@ -68,12 +71,14 @@ final class StoredEvents implements EventCursor {
   /** Opens a cursor from the record {@code from} through the revision {@code to}. */
   StoredEvents(
       StorageEngine engine,
+      CachedRecords cached,
       StatePublisher statePublisher,
       RetainedHistory retained,
       IndexSearches searches,
       KeyRange range,
       RevisionKey from,
       long to) {
+    this.cached = cached;
     this.statePublisher = statePublisher;
     this.retained = retained;
     this.searches = searches;
@@ -132,6 +137,11 @@ final class StoredEvents implements EventCursor {
   }
 
   private void lookUp(RevisionKey wanted) {
+    Bytes stored = wanted.tombstone() ? null : cached.findCached(wanted.main(), wanted.sub());
+    if (stored != null) {
+      moveTo(wanted, stored);
+      return;
+    }
     Bytes key = wanted.encode();
     view.get(Tables.REVISIONS, List.of(key), (_, value) -> read(key, value));
     if (!on) {
@@ -147,15 +157,25 @@ final class StoredEvents implements EventCursor {
     if (scan.next()) {
       read(scan.key(), scan.value());
       waste =
-          range.contains(record.key())
+          range.contains(record.key()) && !isLargeAndCached()
               ? Math.max(0, waste - Scale.bytes(LOOKUP_COST))
               : waste + RECORD_COST + keyValue.length();
     }
   }
 
+  /** A small record costs less in a scan than in a search of the index. */
+  private boolean isLargeAndCached() {
+    return keyValue.length() >= Scale.bytes(LOOKUP_COST / 2)
+        && cached.isCached(place.main(), place.sub());
+  }
+
   private void read(Bytes key, Bytes value) {
     Bytes stored = FORMAT.open(key, value);
-    place = RevisionKey.parse(key);
+    moveTo(RevisionKey.parse(key), stored);
+  }
+
+  private void moveTo(RevisionKey key, Bytes stored) {
+    place = key;
     record = KeyValueFormat.decode(stored);
     keyValue = place.tombstone() ? EventBytes.deleted(record.key(), place.main()) : stored;
     unread = place.next();

@@ -4,6 +4,7 @@ package io.cairn.kernel.watch;
 import io.cairn.internal.Scale;
 import io.cairn.kernel.request.Callers;
 import io.cairn.kernel.request.MemberStatus;
+import io.cairn.kernel.state.CachedRecords;
 import io.cairn.kernel.state.FlushedEngine;
 import io.cairn.kernel.state.RecordReader;
 import io.cairn.kernel.state.RevisionPins;
@@ -53,6 +54,7 @@ public final class WatchFacade implements WatchService, AutoCloseable {
         options,
         statePublisher,
         new IndexedPreviousRecords(records, statePublisher),
+        records,
         flushed,
         pins,
         memberStatus,
@@ -65,6 +67,7 @@ public final class WatchFacade implements WatchService, AutoCloseable {
       WatchOptions options,
       StatePublisher statePublisher,
       PreviousRecords previous,
+      CachedRecords cached,
       FlushedEngine flushed,
       RevisionPins pins,
       MemberStatus memberStatus,
@@ -79,7 +82,11 @@ public final class WatchFacade implements WatchService, AutoCloseable {
     RetainedHistory retained = new RetainedHistory(statePublisher, pins);
     this.historyReader =
         new HistoryReader(
-            statePublisher, flushed, retained, new IndexSearches(options.catchUpBytes() / 8));
+            statePublisher,
+            flushed,
+            cached,
+            retained,
+            new IndexSearches(options.catchUpBytes() / 8));
     this.catchUp =
         new CatchUp(
             scheduler,

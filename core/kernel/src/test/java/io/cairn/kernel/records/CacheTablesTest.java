@@ -55,7 +55,8 @@ final class CacheTablesTest {
   }
 
   private void add(int number) {
-    var segment = new CacheSegment(number, 0, new byte[PER_SEGMENT * CacheSegment.HEADER]);
+    var segment =
+        new CacheSegment(number, 0, new byte[PER_SEGMENT * CacheSegment.sizeOf(Bytes.EMPTY)]);
     segments[number] = segment;
     for (int sub = 0; sub < PER_SEGMENT; sub++) {
       int at = segment.append(number, sub, Bytes.EMPTY);

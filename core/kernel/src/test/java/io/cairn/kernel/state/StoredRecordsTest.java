@@ -63,7 +63,7 @@ final class StoredRecordsTest {
   }
 
   @Test
-  void storeLargerThanTheCacheIsReadFromSpareMemoryOnceReadsRepeat() {
+  void storeLargerThanTheCacheIsReadFromSpareMemoryAfterItsFirstRead() {
     try (KernelWorld world = new KernelWorld()) {
       List<Mutation> removals = new ArrayList<>();
       for (int i = 0; i < 400; i++) {
@@ -74,9 +74,6 @@ final class StoredRecordsTest {
       world.spareMemory(_ -> 1L << 30);
       world.crash(world.engine().commits());
       List<Bytes> stored = read(world);
-      for (int i = 0; i < 6; i++) {
-        assertThat(read(world)).isEqualTo(stored);
-      }
 
       world.engine().commit(removals);
 

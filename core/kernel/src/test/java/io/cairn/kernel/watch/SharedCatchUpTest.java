@@ -51,6 +51,26 @@ final class SharedCatchUpTest {
   }
 
   @Test
+  void largeValuesThatAreCachedAreNotReadFromTheEngine() {
+    int changes = 2000;
+    String value = "v".repeat(5000);
+    IntStream.range(0, changes).forEach(i -> world.putNow("a" + i, value));
+    world.events.stream()
+        .filter(event -> event.main() % 100 != 0)
+        .forEach(event -> world.cached.put(event.main(), event.keyValue()));
+    world.forget();
+
+    List<List<String>> received = catchUp(List.of(watching("a", "b", 2)));
+
+    assertThat(events(received.getFirst()).replaceAll("=[^@]*", ""))
+        .isEqualTo(
+            IntStream.range(0, changes)
+                .mapToObj(i -> "a" + i + "@" + (2 + i))
+                .collect(joining(" ")));
+    assertThat(world.recordsRead).isLessThan(changes / 5);
+  }
+
+  @Test
   void rangeOfManyKeysIsSearchedOnceForManyResponses() {
     world.revision();
     for (int i = 0; i < 80_000; i++) {

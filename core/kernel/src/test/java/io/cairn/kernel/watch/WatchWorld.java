@@ -14,6 +14,7 @@ import io.cairn.kernel.records.RecordFormat;
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.kernel.request.Callers;
 import io.cairn.kernel.request.MemberStatus;
+import io.cairn.kernel.state.CachedRecords;
 import io.cairn.kernel.state.FlushedEngine;
 import io.cairn.kernel.state.RevisionPins;
 import io.cairn.kernel.state.State;
@@ -52,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * The parts of a store that watches need: a real recent log, key index and engine. A plain list of
  * all events determines what each watcher should receive.
  */
-final class WatchWorld implements FlushedEngine, PreviousRecords {
+final class WatchWorld implements FlushedEngine, PreviousRecords, CachedRecords {
   private static final RecordFormat FORMAT = new RecordFormat(Tables.REVISIONS);
 
   private static final Callers OPEN =
@@ -89,6 +90,9 @@ final class WatchWorld implements FlushedEngine, PreviousRecords {
   /** Whether previous records count as being in memory. */
   boolean previousInMemory = true;
 
+  /** The first records of revisions that count as cached. */
+  final Map<Long, Bytes> cached = new HashMap<>();
+
   private final StorageEngine engine =
       new MemoryBackend().open(new StorageOptions(Path.of("."), Tables.ALL, 1 << 20, Path.of(".")));
   private final Map<Bytes, KeyValue> alive = new TreeMap<>();
@@ -120,6 +124,7 @@ final class WatchWorld implements FlushedEngine, PreviousRecords {
         new WatchFacade(
             options,
             statePublisher,
+            this,
             this,
             this,
             pins,
@@ -323,6 +328,16 @@ final class WatchWorld implements FlushedEngine, PreviousRecords {
     }
     Bytes found = previous(key, before);
     return found.isEmpty() || previousInMemory || mayBlock ? found : null;
+  }
+
+  @Override
+  public @Nullable Bytes findCached(long main, int sub) {
+    return sub == 0 ? cached.get(main) : null;
+  }
+
+  @Override
+  public boolean isCached(long main, int sub) {
+    return findCached(main, sub) != null;
   }
 
   @Override

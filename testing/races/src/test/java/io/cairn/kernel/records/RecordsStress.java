@@ -4,7 +4,6 @@ package io.cairn.kernel.records;
 import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 
 import io.cairn.environment.SystemTime;
-import io.cairn.kernel.options.SpareMemory;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValueFormat;
@@ -52,15 +51,19 @@ public final class RecordsStress {
   @State
   @Outcome(id = "true", expect = ACCEPTABLE)
   public static class CacheQueueSweeps {
-    private static final CacheQueue QUEUE =
-        new CacheQueue(1 << 10, SpareMemory.NONE, new SystemTime());
+    private static final CacheQueue QUEUE = new CacheQueue(1 << 10, new SystemTime());
     private static final AtomicLong NEWEST = new AtomicLong();
 
     @Actor
     public void insert() {
       long revision = NEWEST.incrementAndGet();
       QUEUE.insert(
-          revision, 0, recordOf(revision), revision % 4096 == 0 ? 0 : 8 << 10, true, false);
+          revision,
+          0,
+          recordOf(revision),
+          revision % 4096 == 0 ? 0 : 8 << 10,
+          true,
+          CacheQueue.Demand.NONE);
     }
 
     @Actor

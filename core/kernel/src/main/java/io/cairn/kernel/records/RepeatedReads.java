@@ -8,9 +8,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether to spend additional memory on caching a record read from the engine. Caching pays
- * off only if the same records are read repeatedly; a scan that reads each record once should take
- * no memory.
+ * Detects that the same records are read from the engine again and again. Only then is history
+ * worth spare memory, and only then are current values worth it where it is scarce.
  *
  * <p>A hit saves one lookup, whatever the size of the record. So the larger a record is, the sooner
  * a read must follow the last one to count as a repeat. This is the five-minute rule of Gray and
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * otherwise none.
  */
 @ThreadSafe
-final class CacheAdmission {
+final class RepeatedReads {
   private static final int SAMPLE_BYTES = 256 << 10;
   private static final long REPEAT_CREDIT_BYTES = 16L * SAMPLE_BYTES;
   private static final long CREDIT_BYTES_MAX = 8 * REPEAT_CREDIT_BYTES;
@@ -47,12 +46,12 @@ final class CacheAdmission {
   // holds a record's fingerprint, and the time in milliseconds at which the record was read.
   private long @Nullable [] samples;
 
-  CacheAdmission(TimeSource time) {
+  RepeatedReads(TimeSource time) {
     this.time = time;
   }
 
-  /** Registers a read of a record from the engine, and returns whether to cache the record. */
-  boolean admits(long main, int sub, int length) {
+  /** Registers a read of a record from the engine, and returns whether such reads repeat. */
+  boolean includes(long main, int sub, int length) {
     long hash = mix(mix(main) + sub);
     boolean isRepeat = (hash & (Scale.bytes(SAMPLE_BYTES) - 1)) < length && isRepeat(hash, length);
     return creditBytes.accumulateAndGet(
