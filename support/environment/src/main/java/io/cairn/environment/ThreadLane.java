@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.environment;
 
+import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.ProcessExit;
 import io.cairn.spi.environment.ThreadSafe;
@@ -11,7 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * A lane on a dedicated thread. The thread parks when the queue is empty. Submitters skip the
  * unpark call while the thread is running. On a busy lane, a task costs one queue node and no
- * system call.
+ * system call. The thread also awaits the lane's delayed tasks, so each of them costs one wake-up.
  */
 @ThreadSafe
 final class ThreadLane implements Lane {
@@ -19,6 +20,7 @@ final class ThreadLane implements Lane {
   private final ProcessExit exit;
   private final Thread thread;
   private final ConcurrentLinkedQueue<Runnable> queue = new ConcurrentLinkedQueue<>();
+  private final DelayedTasks delayed = new DelayedTasks();
   private final CountDownLatch ended = new CountDownLatch(1);
 
   // Written by the lane's thread around parking, read by submitting threads. The lane's thread sets
@@ -57,6 +59,19 @@ final class ThreadLane implements Lane {
       return;
     }
     queue.add(task);
+    wake();
+  }
+
+  /** Queues {@code task} after a delay, unless it is cancelled or the lane is stopped before. */
+  Scheduler.Cancellable after(long delayNanos, Runnable task) {
+    return stopping ? () -> {} : delayed.add(delayNanos, task, this::wake);
+  }
+
+  int delayed() {
+    return delayed.size();
+  }
+
+  private void wake() {
     if (parked) {
       LockSupport.unpark(thread);
     }
@@ -66,9 +81,10 @@ final class ThreadLane implements Lane {
     thread.start();
   }
 
-  /** Stops the thread once the queue is empty. */
+  /** Drops the delayed tasks, and stops the thread once the queue is empty. */
   void stop() {
     stopping = true;
+    delayed.clear();
     LockSupport.unpark(thread);
   }
 
@@ -109,6 +125,9 @@ final class ThreadLane implements Lane {
       // Read the flag before polling the queue. Otherwise the thread could exit and miss a task
       // that was queued just before stop().
       boolean stops = stopping;
+      if (!stops) {
+        var _ = delayed.moveDue(queue);
+      }
       Runnable task = frozen ? null : queue.poll();
       if (task != null) {
         runTask(task);
@@ -127,8 +146,16 @@ final class ThreadLane implements Lane {
   private void idle() {
     busyNanos += System.nanoTime() - busySince;
     parked = true;
-    while (queue.isEmpty() && !stopping) {
-      LockSupport.park(this);
+    while (!stopping) {
+      long leftNanos = delayed.moveDue(queue);
+      if (!queue.isEmpty()) {
+        break;
+      }
+      if (leftNanos == Long.MAX_VALUE) {
+        LockSupport.park(this);
+      } else {
+        LockSupport.parkNanos(this, leftNanos);
+      }
       var _ = Thread.interrupted(); // An interrupted thread cannot park.
     }
     parked = false;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.environment;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.ProcessExit;
 import io.cairn.spi.environment.Scheduler;
@@ -14,7 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lanes on dedicated threads, and one thread that submits delayed tasks to them.
+ * Lanes on dedicated threads, each of which awaits its own delayed tasks. A further thread does
+ * that for lanes of other kinds.
  *
  * <p>Lane threads are never interrupted, because an interrupt would close the lane's open files for
  * all threads that use them.
@@ -23,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 public final class ThreadLanes implements Scheduler, AutoCloseable {
   private final ProcessExit exit;
   private final int parallelism;
-  private final ScheduledThreadPoolExecutor timer;
+  private final ThreadLane timer;
+  private final AtomicBoolean isTimerStarted = new AtomicBoolean();
   private final List<ThreadLane> lanes = new CopyOnWriteArrayList<>();
 
   // freeze() sets this before it reads the lanes, and lane() reads it after adding one.
@@ -42,15 +45,7 @@ public final class ThreadLanes implements Scheduler, AutoCloseable {
   public ThreadLanes(ProcessExit exit, int parallelism) {
     this.parallelism = parallelism;
     this.exit = exit;
-    this.timer =
-        new ScheduledThreadPoolExecutor(
-            1,
-            task -> Thread.ofPlatform().name("cairn-timer").daemon().unstarted(task),
-            // Tasks that are scheduled while the timer shuts down are dropped, like all pending
-            // ones.
-            new ThreadPoolExecutor.DiscardPolicy());
-    timer.setRemoveOnCancelPolicy(true);
-    timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    this.timer = new ThreadLane("timer", exit);
   }
 
   @Override
@@ -72,14 +67,20 @@ public final class ThreadLanes implements Scheduler, AutoCloseable {
   @Override
   public Cancellable after(long delayNanos, Lane lane, Runnable task) {
     DelayedTask delayed = new DelayedTask(task);
-    delayed.timed =
-        timer.schedule(() -> lane.execute(delayed), Math.max(0, delayNanos), TimeUnit.NANOSECONDS);
+    if (lane instanceof ThreadLane own && lanes.contains(own)) {
+      delayed.timed = own.after(delayNanos, delayed);
+    } else {
+      if (isTimerStarted.compareAndSet(false, true)) {
+        timer.start();
+      }
+      delayed.timed = timer.after(delayNanos, () -> lane.execute(delayed));
+    }
     return delayed;
   }
 
   /** Returns the number of delayed tasks that are not yet due. */
   int delayed() {
-    return timer.getQueue().size();
+    return timer.delayed() + lanes.stream().mapToInt(ThreadLane::delayed).sum();
   }
 
   /** Returns the statistics of each lane, in the order in which the lanes were created. */
@@ -91,13 +92,13 @@ public final class ThreadLanes implements Scheduler, AutoCloseable {
   public void freeze() {
     frozen = true;
     lanes.forEach(ThreadLane::freeze);
-    timer.shutdownNow();
+    timer.freeze();
   }
 
   /** Drops delayed tasks, lets every lane finish its queue, and stops the threads. */
   @Override
   public void close() {
-    timer.shutdownNow();
+    timer.freeze();
     lanes.forEach(ThreadLane::stop);
     // The last tasks may create further lanes, which an iterator would not see.
     for (int i = 0; i < lanes.size(); i++) {
@@ -114,7 +115,7 @@ public final class ThreadLanes implements Scheduler, AutoCloseable {
     private volatile boolean cancelled;
     // The timer's task, kept for cancellation. The field is set before this object is returned to
     // the caller.
-    private volatile @Nullable ScheduledFuture<?> timed;
+    private volatile @Nullable Cancellable timed;
 
     DelayedTask(Runnable task) {
       this.task = task;
@@ -130,11 +131,11 @@ public final class ThreadLanes implements Scheduler, AutoCloseable {
     @Override
     public void cancel() {
       cancelled = true;
-      ScheduledFuture<?> waiting = timed;
+      Cancellable waiting = timed;
       if (waiting != null) {
         // Cancel the timer's task too. Otherwise the timer would retain this task and all objects
         // reachable from it until the due time.
-        waiting.cancel(false);
+        waiting.cancel();
       }
     }
   }

@@ -79,6 +79,62 @@ final class ThreadLanesTest {
     }
   }
 
+  @Test
+  void earlierTaskCutsTheWaitForALaterOneShort() throws Exception {
+    try (ThreadLanes lanes = new ThreadLanes(ThreadLanesTest::rethrow)) {
+      Lane lane = lanes.lane("test");
+      CompletableFuture<Thread> thread = new CompletableFuture<>();
+      var _ = lanes.after(Long.MAX_VALUE, lane, () -> {});
+      lane.execute(() -> thread.complete(Thread.currentThread()));
+      while (thread.get().getState() != Thread.State.TIMED_WAITING) {
+        Thread.onSpinWait();
+      }
+      CountDownLatch ran = new CountDownLatch(1);
+
+      var _ = lanes.after(1_000_000, lane, ran::countDown);
+
+      assertThat(ran.await(DEADLINE_SECONDS, TimeUnit.SECONDS)).isTrue();
+      assertThat(lanes.delayed()).isOne();
+    }
+  }
+
+  @Test
+  void delayedTaskRunsOnALaneThatIsNeverIdle() throws Exception {
+    try (ThreadLanes lanes = new ThreadLanes(ThreadLanesTest::rethrow)) {
+      Lane lane = lanes.lane("test");
+      CountDownLatch ran = new CountDownLatch(1);
+      lane.execute(
+          new Runnable() {
+            @Override
+            public void run() {
+              if (ran.getCount() > 0) {
+                lane.execute(this);
+              }
+            }
+          });
+
+      var _ = lanes.after(1_000_000, lane, ran::countDown);
+
+      boolean hasRun = ran.await(DEADLINE_SECONDS, TimeUnit.SECONDS);
+      ran.countDown();
+      assertThat(hasRun).isTrue();
+    }
+  }
+
+  @Test
+  void laneOfAnotherSchedulerGetsItsDelayedTask() throws Exception {
+    try (ThreadLanes lanes = new ThreadLanes(ThreadLanesTest::rethrow);
+        ThreadLanes others = new ThreadLanes(ThreadLanesTest::rethrow)) {
+      CompletableFuture<String> thread = new CompletableFuture<>();
+
+      var _ =
+          lanes.after(
+              1, others.lane("other"), () -> thread.complete(Thread.currentThread().getName()));
+
+      assertThat(thread.get(DEADLINE_SECONDS, TimeUnit.SECONDS)).isEqualTo("cairn-other");
+    }
+  }
+
   /** A cancelled task could otherwise retain the entire stream of a disconnected client. */
   @Test
   void cancelledTaskIsForgottenAtOnce() {
