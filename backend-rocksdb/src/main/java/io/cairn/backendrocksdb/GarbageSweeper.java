@@ -164,15 +164,22 @@ final class GarbageSweeper implements MetricSource {
   private List<byte[]> findExcessGarbage(Tally tally) throws RocksDBException {
     BlockSampler table = tally.table;
     long bytes = table.fileBytes();
-    long stride = bytes < GARBAGE_BYTES_MIN ? 0 : table.bytes() / SAMPLES;
+    long end = bytes < GARBAGE_BYTES_MIN ? 0 : table.bytes();
+    long stride = end / SAMPLES;
+    BlockSampler.Search search = table.search();
     List<byte[]> garbage = new ArrayList<>();
     for (int i = 0; i < SAMPLES && stride > 0 && !isExcess(garbage, stride) && isRunning(); i++) {
       long offset = i * SAMPLE_STEP % SAMPLES * stride + random.nextLong(stride);
-      if (offset >= table.bytes()) {
+      long endNow = table.bytes();
+      if (offset >= endNow) {
         request(table.family()); // One of RocksDB's own merges has moved the offsets meanwhile.
         break;
       }
-      byte[] key = table.keyAt(offset);
+      if (endNow != end) {
+        end = endNow;
+        search = table.search();
+      }
+      byte[] key = search.keyAt(offset);
       if (table.isGarbage(key)) {
         garbage.add(key);
       }

@@ -221,10 +221,11 @@ final class RocksDbSpaceTest {
       try (RocksDbView view = (RocksDbView) engine.view()) {
         BlockSampler sampler = new BlockSampler(view.database(), engine.family(TABLE));
         SplittableRandom random = new SplittableRandom(1);
+        BlockSampler.Search search = sampler.search();
         int large = 0;
 
         for (int i = 0; i < 400; i++) {
-          byte[] key = sampler.keyAt(random.nextLong(sampler.bytes()));
+          byte[] key = search.keyAt(random.nextLong(sampler.bytes()));
           assertThat(sampler.isGarbage(key)).isFalse();
           large += isLarge(ByteBuffer.wrap(key).getInt()) ? 1 : 0;
         }
