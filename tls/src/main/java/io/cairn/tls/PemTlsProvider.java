@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.tls;
 
+import java.util.HashSet;
+import java.util.Set;
 import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.certificates.PemFile;
@@ -41,6 +43,7 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
   private final Scheduler scheduler;
   private final LazyLane lane;
   private final EventLog log;
+  private final FileStamps stamps = new FileStamps(); // Only the lane uses it.
   private final TrustedCas systemCas = new SystemCas(System.getenv());
 
   // The TLS engines that have been opened, by role. Opening a role again reuses its engines, so its
@@ -136,7 +139,7 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
   @Override
   public synchronized void refresh() {
     if (lane.isCreated()) {
-      lane.execute(this::reload);
+      lane.execute(() -> reload(true));
     }
   }
 
@@ -147,19 +150,22 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
             CHECK_NANOS,
             lane.get(),
             () -> {
-              reload();
+              reload(false);
               scheduleCheck();
             });
   }
 
-  private void reload() {
+  private void reload(boolean isAsked) {
     List<ReloadingEngines> all;
     synchronized (this) {
       all = List.copyOf(opened.values());
     }
+    Set<Path> files = new HashSet<>();
+    all.forEach(each -> files.addAll(each.files()));
+    boolean mayHaveChanged = isAsked || stamps.mayHaveChanged(files);
     boolean hasChanged = false;
     for (ReloadingEngines each : all) {
-      hasChanged |= each.refresh();
+      hasChanged |= each.refresh(mayHaveChanged);
     }
     if (hasChanged) {
       compareListeners();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.tls;
 
+import java.util.Set;
 import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.certificates.CertificateNames;
@@ -62,12 +63,13 @@ final class ReloadingEngines implements TlsEngines {
    * Reloads the files if they have changed, and closes the connections that they refuse. Either all
    * changes take effect or none do. This method runs on the lane.
    *
+   * @param mayHaveChanged false if the files need not be read, unless the last attempt has failed
    * @return whether new files are in use
    */
-  boolean refresh() {
+  boolean refresh(boolean mayHaveChanged) {
     SessionScope before = loaded;
     try {
-      Map<Path, PemFile> files = factory.read();
+      Map<Path, PemFile> files = mayHaveChanged || lastWarning != null ? factory.read() : latest;
       if (!files.equals(latest)) {
         latest = files; // Invalid files are tried and reported only once.
         loaded = factory.load(files);
@@ -83,6 +85,11 @@ final class ReloadingEngines implements TlsEngines {
     }
     connections.closeRefused(loaded);
     return !loaded.equals(before);
+  }
+
+  /** The files that {@link #refresh} reads. This method runs on the lane. */
+  Set<Path> files() {
+    return latest.keySet();
   }
 
   private void warnOnce(String reason) {
