@@ -24,8 +24,8 @@ import org.rocksdb.RocksDBException;
  *
  * <p>RocksDB takes each deleted record to be of average size, and looks at its files only when they
  * change. It can therefore keep any amount of garbage. The sweeper samples each table by bytes. If
- * too many samples are garbage, it merges the files that hold them, one key at a time. It stores
- * nothing, so it also finds what was deleted before a restart.
+ * more samples are garbage than {@link GarbageTolerance} allows, it merges the files that hold
+ * them, one key at a time. It stores nothing, so it also finds what was deleted before a restart.
  *
  * <p>The garbage that it tolerates must not count toward the quota, so {@link #liveBytes} leaves it
  * out.
@@ -34,11 +34,6 @@ import org.rocksdb.RocksDBException;
 final class GarbageSweeper implements MetricSource {
   /** This many samples determine the garbage to about one percent of the table. */
   private static final int SAMPLES = 400;
-
-  /**
-   * Garbage is tolerated up to this many samples, because a merge also rewrites the live records.
-   */
-  private static final int GARBAGE_SAMPLES_MAX = SAMPLES / 10;
 
   private static final long GARBAGE_BYTES_MIN = 1 << 20;
 
@@ -119,7 +114,9 @@ final class GarbageSweeper implements MetricSource {
       // Until the first request, the sweeper only measures the garbage of earlier runs.
       sweep(false);
       do {
-        requests.acquire();
+        if (tallies.stream().noneMatch(tally -> tally.isPostponed)) {
+          requests.acquire();
+        }
         requests.drainPermits();
         sweep(true);
       } while (pause(PAUSE_MILLIS));
@@ -132,7 +129,8 @@ final class GarbageSweeper implements MetricSource {
 
   private void sweep(boolean mayMerge) {
     for (Tally tally : tallies) {
-      if (mayMerge && !requested.remove(tally.table.family())) {
+      boolean isOverdue = tally.isPostponed && !tally.tolerance.isResting(System.nanoTime());
+      if (mayMerge && !requested.remove(tally.table.family()) && !isOverdue) {
         continue;
       }
       try {
@@ -168,11 +166,14 @@ final class GarbageSweeper implements MetricSource {
     long stride = end / SAMPLES;
     BlockSampler.Search search = table.search();
     List<byte[]> garbage = new ArrayList<>();
-    for (int i = 0; i < SAMPLES && stride > 0 && !isExcess(garbage, stride) && isRunning(); i++) {
+    boolean isCutShort = false;
+    long toleratedBytes = tally.tolerance.bytesMax(SAMPLES * stride, System.nanoTime());
+    for (int i = 0; i < SAMPLES && stride > 0 && isRunning(); i++) {
       long offset = i * SAMPLE_STEP % SAMPLES * stride + random.nextLong(stride);
       long endNow = table.bytes();
       if (offset >= endNow) {
         request(table.family()); // One of RocksDB's own merges has moved the offsets meanwhile.
+        isCutShort = true;
         break;
       }
       if (endNow != end) {
@@ -182,14 +183,24 @@ final class GarbageSweeper implements MetricSource {
       byte[] key = search.keyAt(offset);
       if (table.isGarbage(key)) {
         garbage.add(key);
+        if (exceeds(garbage.size() * stride, toleratedBytes)) {
+          break;
+        }
       }
     }
-    tally.measured(bytes, Math.min(garbage.size(), GARBAGE_SAMPLES_MAX) * stride);
-    return isExcess(garbage, stride) ? garbage : List.of();
+    long garbageBytes = garbage.size() * stride;
+    boolean isExcess = exceeds(garbageBytes, toleratedBytes);
+    tally.measured(bytes, Math.min(garbageBytes, toleratedBytes));
+    if (!isCutShort) {
+      tally.tolerance.swept(isExcess, System.nanoTime());
+    }
+    tally.isPostponed =
+        !isExcess && exceeds(garbageBytes, GarbageTolerance.lastingBytes(SAMPLES * stride));
+    return isExcess ? garbage : List.of();
   }
 
-  private static boolean isExcess(List<byte[]> garbage, long stride) {
-    return garbage.size() > GARBAGE_SAMPLES_MAX && garbage.size() * stride >= GARBAGE_BYTES_MIN;
+  private static boolean exceeds(long garbageBytes, long toleratedBytes) {
+    return garbageBytes > toleratedBytes && garbageBytes >= GARBAGE_BYTES_MIN;
   }
 
   /**
@@ -223,6 +234,12 @@ final class GarbageSweeper implements MetricSource {
   /** The tolerated garbage of one table. */
   private static final class Tally {
     private final BlockSampler table;
+    // Only the sweeper's thread uses these two fields.
+    private final GarbageTolerance tolerance = new GarbageTolerance();
+
+    /** Whether garbage awaits the end of the table's rest. */
+    private boolean isPostponed;
+
     private long fileBytes;
     private long garbageBytes;
 

@@ -22,13 +22,14 @@ final class BlockSamplerTest {
     byte[] alphabet = {0, 1, 2, (byte) 0x80, (byte) 0xff};
 
     sample(
-        Stream.generate(() -> {
-              byte[] key = new byte[random.nextInt(1, 9)];
-              for (int i = 0; i < key.length; i++) {
-                key[i] = alphabet[random.nextInt(alphabet.length)];
-              }
-              return ByteBuffer.wrap(key);
-            })
+        Stream.generate(
+                () -> {
+                  byte[] key = new byte[random.nextInt(1, 9)];
+                  for (int i = 0; i < key.length; i++) {
+                    key[i] = alphabet[random.nextInt(alphabet.length)];
+                  }
+                  return ByteBuffer.wrap(key);
+                })
             .distinct()
             .limit(2000)
             .map(ByteBuffer::array));

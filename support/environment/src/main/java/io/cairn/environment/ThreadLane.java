@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.environment;
 
-import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.ProcessExit;
+import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;

@@ -1,17 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.environment;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.ProcessExit;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
