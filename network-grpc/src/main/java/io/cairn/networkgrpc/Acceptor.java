@@ -111,7 +111,7 @@ final class Acceptor {
       // attempt failed while no stream was registered, the peer would be removed.
       peer.reach(handshake.urls());
     }
-    inbound.open(headers);
+    inbound.open();
     return Optional.of(inbound);
   }
 

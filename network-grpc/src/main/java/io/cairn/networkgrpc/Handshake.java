@@ -23,7 +23,7 @@ import java.util.List;
  * @param boot how many times the sender has started with that directory
  * @param urls the sender's peer URLs
  * @param evidence the history of the sender's data directory, which the other member's gate checks;
- *     empty in earlier versions
+ *     empty if the engine presents none
  */
 record Handshake(
     long clusterId,

@@ -39,7 +39,6 @@ final class Inbound implements BatchStream.Receiver {
   /** The call that this member has made for the stream; null if the other member has called. */
   private @Nullable OutgoingCall callBack;
 
-  private boolean offersToCallBack;
   private boolean isOpened;
   private boolean isClosed;
   private int inFlight;
@@ -78,7 +77,7 @@ final class Inbound implements BatchStream.Receiver {
 
   /** Asks the member for a {@link CallBack}, and returns whether that was possible. */
   boolean askToCallBack() {
-    boolean asks = offersToCallBack && !isClosed && stream.isWritable();
+    boolean asks = isOpened && !isClosed && stream.isWritable();
     if (asks) {
       BatchStream.send(stream, List.of(Frame.CALL_BACK));
     }
@@ -90,7 +89,7 @@ final class Inbound implements BatchStream.Receiver {
    * learn that this stream is silent.
    */
   boolean isSilentAfterPong() {
-    return offersToCallBack && ++pongsSinceInput >= PONGS_OF_SILENCE;
+    return isOpened && ++pongsSinceInput >= PONGS_OF_SILENCE;
   }
 
   boolean isCallBack() {
@@ -98,8 +97,7 @@ final class Inbound implements BatchStream.Receiver {
   }
 
   /** Responds with this member's handshake. The other member can then start sending messages. */
-  void open(List<HeaderField> request) {
-    offersToCallBack = PeerMethods.has(request, PeerMethods.OFFERS_TO_CALL_BACK);
+  void open() {
     stream.writeHeaders(
         GrpcHeaders.response(
             PeerMethods.hello(environment.handshakeFor(peer.id())), environment.key().hashes()));

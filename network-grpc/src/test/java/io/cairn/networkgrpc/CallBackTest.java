@@ -76,13 +76,10 @@ final class CallBackTest {
     }
   }
 
-  /** A member of R6 makes no offer, and would take the request for a malformed frame. */
   @Test
-  void memberThatMakesNoOfferIsNotAskedAndCannotTakeOverTheLink() throws Exception {
+  void memberThatWasNotAskedCannotTakeOverTheLink() throws Exception {
     try (TestMember open = new TestMember(1, 1).start();
         RawClient caller = new RawClient(open)) {
-      caller.call(caller.greeting(2));
-      caller.events.await("greeted");
       open.network.reach(2, List.of("http://127.0.0.1:" + FreePorts.next()));
       open.events.awaitPart("peer became inactive");
       Metadata unasked = caller.greeting(2);

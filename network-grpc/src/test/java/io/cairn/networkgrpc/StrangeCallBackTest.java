@@ -57,10 +57,8 @@ final class StrangeCallBackTest {
     try (TestMember member = start();
         RawClient genuine = new RawClient(member);
         RawClient calling = new RawClient(member)) {
-      Metadata offer = Other.GENUINE.hello();
-      offer.put(CALL_BACK, "offered");
       member.network.reach(2, List.of("http://127.0.0.1:" + FreePorts.next()));
-      genuine.call(offer);
+      genuine.call(Other.GENUINE.hello());
       genuine.events.await("asked");
       Metadata callBack = caller.hello();
       callBack.put(CALL_BACK, "made");

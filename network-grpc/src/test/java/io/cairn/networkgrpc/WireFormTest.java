@@ -109,7 +109,7 @@ final class WireFormTest {
   }
 
   @Test
-  void evidenceFollowsTheUrlsWhereEarlierReleasesDoNotRead() throws MalformedInput {
+  void evidenceFollowsTheUrls() throws MalformedInput {
     Handshake without = new Handshake(1, 2, 3, 4, 5, List.of("http://a:1"), Bytes.EMPTY);
     Handshake with = new Handshake(1, 2, 3, 4, 5, List.of("http://a:1"), Bytes.utf8("run"));
 

@@ -15,7 +15,7 @@ import java.util.List;
  * @param lastIndex the last index of the member's log when this run of the process began; -1 if
  *     unknown
  * @param runs the random numbers that identify this run and earlier runs, newest first; 0 for a run
- *     under a Cairn version that does not record these numbers
+ *     whose number the directory lacks
  */
 public record DirectoryEvidence(long lastIndex, List<Long> runs) {
   /**
@@ -27,7 +27,7 @@ public record DirectoryEvidence(long lastIndex, List<Long> runs) {
   /** The empty history, which is used if a member sends none. */
   static final DirectoryEvidence NONE = new DirectoryEvidence(-1, List.of());
 
-  /** A member that sends version 2 or later can read a leader's terms. */
+  /** A leader of R9 sends its terms only to a member that presents version 2 or later. */
   private static final int VERSION = 2;
 
   private static final int FIXED_BYTES = 10;
@@ -55,11 +55,6 @@ public record DirectoryEvidence(long lastIndex, List<Long> runs) {
       runs.add(in.getLong());
     }
     return new DirectoryEvidence(lastIndex, List.copyOf(runs));
-  }
-
-  /** Whether the sender of these bytes can read a leader's terms. */
-  static boolean readsTerms(Bytes bytes) {
-    return !bytes.isEmpty() && bytes.byteAt(0) >= VERSION;
   }
 
   /** The random number that identifies the current run of the process; 0 if unknown. */

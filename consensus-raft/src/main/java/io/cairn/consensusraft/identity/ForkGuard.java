@@ -66,7 +66,6 @@ public final class ForkGuard {
     long to = message.header().to();
     return (message instanceof Message.AppendRequest || message instanceof Message.Heartbeat)
             && core.matchOf(to) == 0
-            && records.readsTerms(to)
         ? new PeerMessage.Terms(message.header().term(), history)
         : null;
   }

@@ -113,9 +113,6 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   /** The peers in this member's {@link Abstention}. */
   private List<Long> refusers;
 
-  /** The members in {@link #seen} that can read a leader's terms. */
-  private final Set<Long> termReaders = new TreeSet<>();
-
   private boolean changed;
 
   // The lock that is held while the file is written. It must be acquired before this object's lock.
@@ -206,10 +203,6 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
     changed = true;
   }
 
-  synchronized boolean readsTerms(long member) {
-    return termReaders.contains(member);
-  }
-
   /** The data directory of a member, or 0 if it is unknown. */
   public long incarnationOf(long member) {
     long bound = boundTo(member);
@@ -265,12 +258,6 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
     String refusal = refusalOf(member, incarnation, boot, presented);
     if (refusal == null) {
       met(member, incarnation, boot, presented.run());
-      synchronized (this) {
-        termReaders.remove(member);
-        if (DirectoryEvidence.readsTerms(evidence)) {
-          termReaders.add(member);
-        }
-      }
     }
     return refusal;
   }
@@ -370,7 +357,6 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
       seen.remove(forgotten);
       runsWithLoss.remove(forgotten);
       heard.remove(forgotten);
-      termReaders.remove(forgotten);
     }
   }
 

@@ -185,11 +185,8 @@ public final class SnapshotTransfers {
       return;
     }
     switch (frame.message()) {
-      case SnapshotMessage.Wanted wanted -> {
-        snapshotMessenger.send(from, new SnapshotMessage.Noted(wanted.transfer()));
-        outcomes.wanted(from);
-      }
-      case SnapshotMessage.Noted _ -> {} // Only a member of R8 waits for it.
+      case SnapshotMessage.Wanted _ -> outcomes.wanted(from);
+      case SnapshotMessage.Noted _ -> {}
       case SnapshotMessage.Begin begin -> {
         receiver.onBegin(frame, begin);
         keepChecking();

@@ -15,10 +15,7 @@ public sealed interface SnapshotMessage {
   /** A member that has lost its state asks the leader for a snapshot. */
   record Wanted(long transfer) implements SnapshotMessage {}
 
-  /**
-   * Acknowledges {@link Wanted}. This shows only that the leader's version understands the request;
-   * it does not promise a snapshot.
-   */
+  /** A leader of R9 acknowledges {@link Wanted} with this. No member waits for it. */
   record Noted(long transfer) implements SnapshotMessage {}
 
   /** The leader of {@code term} wants to send a snapshot. */

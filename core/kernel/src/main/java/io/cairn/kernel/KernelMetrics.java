@@ -4,7 +4,7 @@ package io.cairn.kernel;
 import io.cairn.internal.ApiVersion;
 import io.cairn.kernel.cluster.ClusterFacade;
 import io.cairn.kernel.cluster.MemberIds;
-import io.cairn.kernel.command.Feature;
+import io.cairn.kernel.command.VersionLabels;
 import io.cairn.kernel.index.IndexReader;
 import io.cairn.kernel.lease.LeaseFacade;
 import io.cairn.kernel.metrics.RequestMetrics;
@@ -76,11 +76,6 @@ record KernelMetrics(
       // Omit the patch version, which is always 0.
       cluster.add(
           1, "cluster_version", clusterVersion.substring(0, clusterVersion.lastIndexOf('.')));
-    }
-    MetricSink.Values features =
-        sink.gauge("cairn_feature_in_use", "1 if the cluster uses the feature, otherwise 0.");
-    for (Feature feature : Feature.values()) {
-      features.add(replica.members.membership().uses(feature) ? 1 : 0, "feature", feature.label());
     }
     gauge(
         sink,

@@ -3,7 +3,7 @@ package io.cairn.member;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.cairn.kernel.command.Feature;
+import io.cairn.kernel.command.VersionLabels;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -45,7 +45,7 @@ public record AnnouncedPlugins(
   }
 
   static Optional<AnnouncedPlugins> parse(String version) {
-    List<String> labels = Feature.labelsOf(version);
+    List<String> labels = VersionLabels.of(version);
     return labels.contains(PRESENT)
         ? Optional.of(
             new AnnouncedPlugins(

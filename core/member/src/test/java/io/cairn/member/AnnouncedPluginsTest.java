@@ -3,7 +3,7 @@ package io.cairn.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.kernel.command.Feature;
+import io.cairn.kernel.command.VersionLabels;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -15,7 +15,7 @@ final class AnnouncedPluginsTest {
   private static AnnouncedPlugins published(
       Map<String, String> versions, Map<String, String> options) {
     List<String> labels = new AnnouncedPlugins(List.of(), List.of(), versions, options).labels();
-    return AnnouncedPlugins.parse(Feature.withLabels("3.7.1+x", labels)).orElseThrow();
+    return AnnouncedPlugins.parse(VersionLabels.append("3.7.1", labels)).orElseThrow();
   }
 
   @Test

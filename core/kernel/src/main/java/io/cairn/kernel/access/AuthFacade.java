@@ -5,7 +5,7 @@ import io.cairn.internal.AccountLogin;
 import io.cairn.kernel.cluster.FeatureGate;
 import io.cairn.kernel.cluster.Membership;
 import io.cairn.kernel.command.Command;
-import io.cairn.kernel.command.Feature;
+import io.cairn.kernel.command.VersionLabels;
 import io.cairn.kernel.command.FeatureLevel;
 import io.cairn.kernel.request.Permissions;
 import io.cairn.kernel.request.ServiceContext;
@@ -362,7 +362,7 @@ public final class AuthFacade implements AuthService {
   private List<String> membersThatNeedLogins() {
     Membership membership = features.members().membership();
     return membership.releases().stream()
-        .filter(release -> Feature.labelsOf(release.version()).contains(NEEDS_LOGINS))
+        .filter(release -> VersionLabels.of(release.version()).contains(NEEDS_LOGINS))
         .flatMap(release -> membership.findMember(release.member()).stream())
         .map(Member::name)
         .toList();

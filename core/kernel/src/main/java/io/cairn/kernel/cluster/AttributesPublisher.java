@@ -4,7 +4,7 @@ package io.cairn.kernel.cluster;
 import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.kernel.command.Command;
-import io.cairn.kernel.command.Feature;
+import io.cairn.kernel.command.VersionLabels;
 import io.cairn.kernel.request.Proposer;
 import io.cairn.kernel.request.StoreFutures;
 import io.cairn.spi.environment.EventLog;
@@ -126,7 +126,7 @@ public final class AttributesPublisher {
         attributes.memberId(),
         attributes.name(),
         attributes.clientUrls(),
-        Feature.withLabels(attributes.version(), found),
+        VersionLabels.append(attributes.version(), found),
         attributes.featureLevel());
   }
 

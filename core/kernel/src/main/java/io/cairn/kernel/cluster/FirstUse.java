@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.cluster;
 
-import io.cairn.kernel.command.Feature;
+import io.cairn.kernel.command.VersionLabels;
 import io.cairn.kernel.request.ServiceContext;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +30,7 @@ public final class FirstUse {
       return !membership.removed().isEmpty();
     }
     return membership.releases().stream()
-        .anyMatch(release -> !Feature.labelsOf(release.version()).contains(AWAITS_USERS));
+        .anyMatch(release -> !VersionLabels.of(release.version()).contains(AWAITS_USERS));
   }
 
   /** Returns {@code labels}, but without {@link #AWAITS_USERS} if the cluster is in use. */

@@ -5,10 +5,7 @@ import java.util.stream.Stream;
 
 /** How a member takes part in automatic membership changes. */
 public enum JoinMode {
-  /**
-   * Only an operator changes the membership. This mode is also assumed for a member whose release
-   * does not support automatic changes.
-   */
+  /** Only an operator changes the membership. This is also assumed if a member names no mode. */
   MANUAL(0),
   /**
    * A leader in this mode admits new members. A learner in this mode asks to be promoted to voter.

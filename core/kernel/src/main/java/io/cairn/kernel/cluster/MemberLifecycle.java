@@ -3,7 +3,7 @@ package io.cairn.kernel.cluster;
 
 import io.cairn.internal.ApiVersion;
 import io.cairn.kernel.command.Command;
-import io.cairn.kernel.command.Feature;
+import io.cairn.kernel.command.VersionLabels;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.spi.consensus.ForcibleConsensus;
@@ -67,7 +67,7 @@ public final class MemberLifecycle {
                 options.memberId(),
                 options.cluster().name(),
                 options.cluster().clientUrls(),
-                Feature.announce(ApiVersion.SERVER, List.of(Feature.values())),
+                ApiVersion.SERVER,
                 members.newestLevel()),
             () -> FirstUse.confirm(labels, context, members),
             context.proposer(),

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.cluster;
 
-import io.cairn.kernel.command.Feature;
+import io.cairn.kernel.command.VersionLabels;
 import io.cairn.kernel.command.FeatureLevel;
 import io.cairn.spi.consensus.Configuration;
 import io.cairn.spi.store.Member;
@@ -30,7 +30,7 @@ public record Membership(
   /**
    * The release that a member runs.
    *
-   * @param version the version of etcd's API, with the member's {@linkplain Feature features}
+   * @param version the version of etcd's API, with the member's {@link VersionLabels}
    * @param level the newest {@link FeatureLevel} that the member supports
    */
   public record Release(long member, String version, int level) {}
@@ -66,17 +66,6 @@ public record Membership(
     return releases.size() < members.size()
         ? level
         : releases.stream().mapToInt(Release::level).min().orElse(level);
-  }
-
-  /**
-   * Whether members may use {@code feature}: all of them, including learners, have announced it,
-   * and no downgrade is enabled. The result can change in both directions.
-   */
-  public boolean uses(Feature feature) {
-    return downgradeTarget.isEmpty()
-        && !members.isEmpty()
-        && releases.size() == members.size()
-        && releases.stream().map(Release::version).allMatch(feature::isAnnouncedIn);
   }
 
   /** Returns the member with the given ID, if there is one. */

@@ -112,7 +112,7 @@ public sealed interface Command<R> {
    * Publishes the name, the client URLs and the version of a started member.
    *
    * @param version the version of etcd's API that the member's release implements, with the
-   *     {@linkplain Feature#announce features} of the member
+   *     {@link VersionLabels} of the member
    * @param featureLevel the newest {@link FeatureLevel} that the member supports
    */
   record MemberAttributes(

@@ -6,7 +6,7 @@ package io.cairn.kernel.command;
  * a log entry, once every member has announced that it knows the level. The level is never lowered.
  *
  * <p>Levels are cumulative, and a distribution without access control stays at the first. Any other
- * addition is therefore a {@link Feature}.
+ * addition is therefore announced as one of the {@link VersionLabels}.
  */
 public final class FeatureLevel {
   /** The feature level of a new cluster. */
@@ -14,7 +14,7 @@ public final class FeatureLevel {
 
   /**
    * The level that adds users and roles. The cluster switches to this level when its first user or
-   * role is created. Until then, members of older releases can join.
+   * role is created.
    */
   public static final int ACCESS_CONTROL = 2;
 

@@ -68,7 +68,7 @@ final class PeerCodec {
       case PeerRequest.Compared(RevisionKey next, long last, long equalMillis) ->
           message(COMPARED, next.main(), next.sub(), last, equalMillis);
       case PeerRequest.Soundness() -> message(SOUNDNESS);
-      // R8 decodes these two only as variants of SOUNDNESS.
+      // These two are encoded as variants of SOUNDNESS.
       case PeerRequest.Serving() -> message(SOUNDNESS, SERVING);
       case PeerRequest.Fits() -> message(SOUNDNESS, FITS);
       case PeerRequest.Contradicted(long revision) -> message(CONTRADICTED, revision);

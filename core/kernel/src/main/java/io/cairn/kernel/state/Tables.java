@@ -62,7 +62,7 @@ public final class Tables {
 
   /**
    * The id of the cluster's timeline in an archive. The state machine must not depend on this
-   * value, because members that run older releases do not store it.
+   * value, because the data of an earlier release may lack it.
    */
   public static final Bytes ARCHIVE_TIMELINE = Bytes.utf8("archive-timeline");
 

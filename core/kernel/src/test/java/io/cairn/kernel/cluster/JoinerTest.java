@@ -106,7 +106,7 @@ final class JoinerTest {
   }
 
   @Test
-  void memberOfAnEarlierReleaseGetsNoRequest() {
+  void memberThatNamesNoJoinModeGetsNoRequest() {
     describe(
         1, new ClusterDescription(CLUSTER, 1, running(1, started(1), started(3)).membership()));
 

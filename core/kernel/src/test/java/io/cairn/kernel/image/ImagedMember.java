@@ -65,7 +65,7 @@ final class ImagedMember implements AutoCloseable {
   /**
    * Cuts the power and starts again.
    *
-   * @param keepsImage false for a run that ignores the image, as older releases do
+   * @param keepsImage false for a run that ignores the image
    */
   void crash(Random random, boolean keepsImage) throws IOException {
     run.kill();

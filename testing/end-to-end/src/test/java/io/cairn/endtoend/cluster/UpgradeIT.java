@@ -17,7 +17,7 @@ import io.cairn.endtoend.ledger.Ledger;
 import io.cairn.endtoend.ledger.LedgerClients;
 import io.cairn.endtoend.ledger.ResumingWatcher;
 import io.cairn.endtoend.monitoring.MetricsPage;
-import io.cairn.kernel.command.Feature;
+import io.cairn.kernel.command.VersionLabels;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -96,9 +96,7 @@ final class UpgradeIT {
     try (ResumingWatcher watcher = new ResumingWatcher(cluster::clients, 0)) {
       try (var _ = LedgerClients.startPaced(ledger, cluster::clients, 2, "c", 1)) {
         awaitArchived(previous, progress(cluster, ledger));
-        int sharedFeatures = featuresInUse(first);
         for (ClusterMember member : cluster.members()) {
-          assertThat(featuresInUse(first)).isEqualTo(sharedFeatures);
           if (member == first) {
             member
                 .kill(); // This build must also recover what the previous release left unfinished.
@@ -106,16 +104,12 @@ final class UpgradeIT {
           replace(member, CURRENT);
           progress(cluster, ledger);
         }
-        assertThat(featuresInUse(first)).isEqualTo(Feature.values().length);
         awaitArchived(CURRENT, progress(cluster, ledger));
 
-        downgrade(cluster, DowngradeAction.ENABLE);
         for (ClusterMember member : cluster.members()) {
-          assertThat(featuresInUse(member)).isZero();
           replace(member, previous);
           progress(cluster, ledger);
         }
-        downgrade(cluster, DowngradeAction.CANCEL);
       }
       history = LedgerCheck.keeps(cluster, ledger);
       watcher.finish(history.latest(), Cluster.PATIENCE);
@@ -160,22 +154,12 @@ final class UpgradeIT {
     member.start();
   }
 
-  private static void downgrade(Cluster cluster, DowngradeAction action) throws Exception {
-    var request = DowngradeRequest.newBuilder().setAction(action).setVersion("3.6").build();
-    var _ = cluster.clients().getFirst().maintenance().downgrade(request);
-    cluster.awaitAgreement();
-  }
-
   /** Waits for further writes and until all members have them, and returns a recent revision. */
   private static long progress(Cluster cluster, Ledger ledger) throws Exception {
     int wanted = ledger.acknowledged() + PROGRESS;
     Eventually.holds("further writes", Cluster.PATIENCE, () -> ledger.acknowledged() >= wanted);
     cluster.awaitAgreement();
     return ledger.revisionSeen();
-  }
-
-  private static int featuresInUse(ClusterMember member) throws Exception {
-    return (int) MetricsPage.at(URI.create(member.endpoint())).sum("cairn_feature_in_use");
   }
 
   private String[] archiveFlags() {

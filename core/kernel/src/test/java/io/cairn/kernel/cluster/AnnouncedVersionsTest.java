@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.command.CommandCodec;
-import io.cairn.kernel.command.Feature;
+import io.cairn.internal.ApiVersion;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.request.PendingResult;
 import io.cairn.kernel.virtual.KernelWorld;
@@ -21,10 +21,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests which features a cluster uses while members come, go and change their release. */
-final class FeaturesTest {
-  private static final List<Feature> ALL = List.of(Feature.values());
-
+/** Tests what a cluster knows of the versions that its members have published. */
+final class AnnouncedVersionsTest {
   @AutoClose private final KernelWorld world = new KernelWorld(withRequestLimit(64));
 
   /** The limit is below the size of the announcement, which must be published all the same. */
@@ -40,59 +38,41 @@ final class FeaturesTest {
   }
 
   @Test
-  void memberThatKnowsNoClusterUsesNone() {
-    assertThat(usedBy(Membership.EMPTY)).isEmpty();
-  }
-
-  @Test
-  void addedMemberSuspendsFeaturesUntilItAnnouncesThem() {
-    assertThat(inUse()).isEqualTo(ALL);
-
+  void versionIsKnownFromItsAnnouncementUntilTheMemberIsRemoved() {
     long learner = addLearner();
-    assertThat(inUse()).isEmpty();
+    assertThat(versions()).containsExactly(ApiVersion.SERVER);
 
-    publish(learner, Feature.announce("3.7.1", ALL));
-    assertThat(inUse()).isEqualTo(ALL);
-  }
+    publish(learner, "3.8.0+unknown");
+    assertThat(versions()).containsExactlyInAnyOrder(ApiVersion.SERVER, "3.8.0+unknown");
 
-  @Test
-  void downgradedMemberSuspendsFeaturesUntilItIsRemoved() {
-    long learner = addLearner();
-    publish(learner, Feature.announce("3.7.1", ALL));
-
-    publish(learner, "3.7.1");
-    assertThat(inUse()).isEmpty();
+    publish(learner, "3.7.2");
+    assertThat(versions()).containsExactlyInAnyOrder(ApiVersion.SERVER, "3.7.2");
 
     change(MemberChange.remove(learner));
-    assertThat(inUse()).isEqualTo(ALL);
-  }
-
-  @Test
-  void featuresAreIndependentAndUnknownOnesAreIgnored() {
-    publish(addLearner(), "3.8.0+plugin-login.archive-timeline-two");
-
-    assertThat(inUse()).containsExactly(Feature.PLUGIN_LOGIN);
+    assertThat(versions()).containsExactly(ApiVersion.SERVER);
   }
 
   @Test
   void announcementsArePartOfTheStoredState() {
-    publish(addLearner(), "3.7.1+plugin-login");
+    publish(addLearner(), "3.7.1+unknown");
 
     world.time.passMillis(1_000);
 
     try (StorageView view = world.engine().view()) {
-      assertThat(usedBy(MemberRegistry.read(view))).containsExactly(Feature.PLUGIN_LOGIN);
+      assertThat(MemberRegistry.read(view).releases())
+          .extracting(Membership.Release::version)
+          .contains("3.7.1+unknown");
     }
   }
 
   @Test
-  void downgradeSuspendsFeaturesUntilItIsCancelled() {
+  void downgradeOutlastsACrashUntilItIsCancelled() {
     downgrade(DowngradeAction.ENABLE);
     world.crash(1);
-    assertThat(inUse()).isEmpty();
+    assertThat(membership().downgradeTarget()).startsWith("3.6");
 
     downgrade(DowngradeAction.CANCEL);
-    assertThat(inUse()).isEqualTo(ALL);
+    assertThat(membership().downgradeTarget()).isEmpty();
   }
 
   private void downgrade(DowngradeAction action) {
@@ -114,11 +94,11 @@ final class FeaturesTest {
     world.consensus().commit(CommandCodec.encode(1, Identity.ANONYMOUS, attributes));
   }
 
-  private List<Feature> inUse() {
-    return usedBy(world.kernel().members().membership());
+  private List<String> versions() {
+    return membership().releases().stream().map(Membership.Release::version).toList();
   }
 
-  private static List<Feature> usedBy(Membership membership) {
-    return Arrays.stream(Feature.values()).filter(membership::uses).toList();
+  private Membership membership() {
+    return world.kernel().members().membership();
   }
 }
