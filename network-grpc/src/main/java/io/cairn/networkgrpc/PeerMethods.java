@@ -35,7 +35,10 @@ final class PeerMethods {
   static final Http2Options HTTP2 =
       new Http2Options(8, BatchStream.WINDOW_BYTES, 5_000, 10_000, 5_000);
 
-  /** A member of R9 sends {@link Frame#CALL_BACK} and {@link Frame#SILENT} only to a caller with this header. */
+  /**
+   * A member of R9 sends {@link Frame#CALL_BACK} and {@link Frame#SILENT} only to a caller with
+   * this header.
+   */
   static final HeaderField OFFERS_TO_CALL_BACK = new HeaderField("cairn-call-back", "offered");
 
   /** Marks the stream of a {@link CallBack}. */

@@ -247,7 +247,7 @@ abstract class SoleMemberRules extends ProposalRules {
 
         member.kill();
         member.disk().failSyncs(false);
-        member.disk().powerCut(random);
+        member.disk().powerFailed(random);
         member.start();
         settle();
 

@@ -13,7 +13,7 @@ import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.ConsensusOptions;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.store.Bytes;
-import io.cairn.virtualtime.PowerCut;
+import io.cairn.virtualtime.MemberStopped;
 import io.cairn.virtualtime.VirtualDisk;
 import io.cairn.virtualtime.VirtualNetwork;
 import io.cairn.virtualtime.VirtualTime;
@@ -41,7 +41,7 @@ final class KillTest {
 
     int counter = 0;
     for (int life = 0; life < 10; life++) {
-      disk.cutPowerAfter(dice.nextInt(50));
+      disk.stopAfter(dice.nextInt(50));
       VirtualTime lanes = new VirtualTime();
       TestMachine machine = new TestMachine(disk, barrier);
       machine.durable = barrier.index();
@@ -69,7 +69,7 @@ final class KillTest {
             }
           }
         }
-      } catch (PowerCut e) {
+      } catch (MemberStopped e) {
         // The next run begins below.
       }
       for (Command command : proposed) {
@@ -80,9 +80,9 @@ final class KillTest {
       barrier = nextBarrier;
       state = stateAtBarrier;
       if (dice.nextInt(3) == 0) {
-        disk.restart();
+        disk.processDied();
       } else {
-        disk.powerCut(dice);
+        disk.powerFailed(dice);
       }
     }
     TestMachine last = new TestMachine(disk, barrier);

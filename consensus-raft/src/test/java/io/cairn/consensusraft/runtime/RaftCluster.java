@@ -345,13 +345,13 @@ final class RaftCluster {
     /** Kills the process; the machine keeps running. */
     void kill() {
       die();
-      disk.restart();
+      disk.processDied();
     }
 
     /** Cuts the power. */
     void cutPower() {
       die();
-      disk.powerCut(world.random());
+      disk.powerFailed(world.random());
     }
 
     /** Stops the member gracefully. */

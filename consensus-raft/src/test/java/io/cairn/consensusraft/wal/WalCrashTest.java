@@ -4,7 +4,7 @@ package io.cairn.consensusraft.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.consensusraft.fakes.RunSeeds;
-import io.cairn.virtualtime.PowerCut;
+import io.cairn.virtualtime.MemberStopped;
 import io.cairn.virtualtime.VirtualDisk;
 import java.io.IOException;
 import java.util.Random;
@@ -30,24 +30,24 @@ final class WalCrashTest {
 
     int crashes = 0;
     for (int life = 0; life < 8; life++) {
-      disk.cutPowerAfter(dice.nextInt(60));
+      disk.stopAfter(dice.nextInt(60));
       try {
         for (int i = 0; i < 40; i++) {
           script.anything();
         }
-      } catch (PowerCut e) {
+      } catch (MemberStopped e) {
         crashes++;
       }
       crash(dice, disk);
       // Recovery writes too, and may be interrupted as well.
-      disk.cutPowerAfter(dice.nextInt(6));
+      disk.stopAfter(dice.nextInt(6));
       try {
         script.reopen();
-      } catch (PowerCut e) {
+      } catch (MemberStopped e) {
         crash(dice, disk);
         script.reopen();
       }
-      disk.restart();
+      disk.keepPower();
     }
 
     assertThat(crashes).isPositive();
@@ -55,9 +55,9 @@ final class WalCrashTest {
 
   private static void crash(Random dice, VirtualDisk disk) {
     if (dice.nextInt(3) == 0) {
-      disk.restart();
+      disk.processDied();
     } else {
-      disk.powerCut(dice);
+      disk.powerFailed(dice);
     }
   }
 }

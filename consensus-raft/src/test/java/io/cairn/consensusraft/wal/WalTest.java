@@ -17,7 +17,7 @@ import io.cairn.consensusraft.wire.Binding;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.DiskFile;
 import io.cairn.spi.store.Bytes;
-import io.cairn.virtualtime.PowerCut;
+import io.cairn.virtualtime.MemberStopped;
 import io.cairn.virtualtime.VirtualDisk;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
@@ -153,14 +153,14 @@ final class WalTest {
   }
 
   private void crashAfterFirstWrite(Wal wal, Persist persist) {
-    disk.cutPowerAfter(0);
+    disk.stopAfter(0);
     assertThatThrownBy(
             () -> {
               wal.append(persist);
               wal.sync();
             })
-        .isInstanceOf(PowerCut.class);
-    disk.restart();
+        .isInstanceOf(MemberStopped.class);
+    disk.processDied();
   }
 
   /** An uncommitted binding from a deposed leader must be ignored after a restart. */

@@ -4,7 +4,6 @@ package io.cairn.kernel;
 import io.cairn.internal.ApiVersion;
 import io.cairn.kernel.cluster.ClusterFacade;
 import io.cairn.kernel.cluster.MemberIds;
-import io.cairn.kernel.command.VersionLabels;
 import io.cairn.kernel.index.IndexReader;
 import io.cairn.kernel.lease.LeaseFacade;
 import io.cairn.kernel.metrics.RequestMetrics;

@@ -3,7 +3,6 @@ package io.cairn.kernel.cluster;
 
 import io.cairn.internal.ApiVersion;
 import io.cairn.kernel.command.Command;
-import io.cairn.kernel.command.VersionLabels;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.spi.consensus.ForcibleConsensus;

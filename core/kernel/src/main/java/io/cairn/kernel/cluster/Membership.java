@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.cluster;
 
-import io.cairn.kernel.command.VersionLabels;
 import io.cairn.kernel.command.FeatureLevel;
+import io.cairn.kernel.command.VersionLabels;
 import io.cairn.spi.consensus.Configuration;
 import io.cairn.spi.store.Member;
 import java.util.Comparator;

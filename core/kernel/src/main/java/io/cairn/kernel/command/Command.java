@@ -111,8 +111,8 @@ public sealed interface Command<R> {
   /**
    * Publishes the name, the client URLs and the version of a started member.
    *
-   * @param version the version of etcd's API that the member's release implements, with the
-   *     {@link VersionLabels} of the member
+   * @param version the version of etcd's API that the member's release implements, with the {@link
+   *     VersionLabels} of the member
    * @param featureLevel the newest {@link FeatureLevel} that the member supports
    */
   record MemberAttributes(

@@ -3,9 +3,9 @@ package io.cairn.kernel.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.internal.ApiVersion;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.command.CommandCodec;
-import io.cairn.internal.ApiVersion;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.request.PendingResult;
 import io.cairn.kernel.virtual.KernelWorld;
@@ -15,7 +15,6 @@ import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.MaintenanceService.DowngradeAction;
-import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.spi.environment.Disk;
-import io.cairn.virtualtime.PowerCut;
+import io.cairn.virtualtime.MemberStopped;
 import io.cairn.virtualtime.VirtualDisk;
 import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualTime;
@@ -30,12 +30,12 @@ final class SetAsideTest {
       var _ = new MemberDirectory(disk, "data").create("lmdb", 7, 1, 5);
       SmallFile.replace(disk, "member/wal/PEERS", "refused");
       SmallFile.replace(disk, "member/engine-1/data", "keys");
-      disk.cutPowerAfter(operations);
+      disk.stopAfter(operations);
       try {
         setAside(disk, Optional.empty());
         isComplete = true;
-      } catch (PowerCut cut) {
-        disk.powerCut(new Random(operations));
+      } catch (MemberStopped cut) {
+        disk.powerFailed(new Random(operations));
       }
 
       VirtualDisk found = disk.afterPowerCut();

@@ -69,7 +69,7 @@ final class ImagedMember implements AutoCloseable {
    */
   void crash(Random random, boolean keepsImage) throws IOException {
     run.kill();
-    disk.files.powerCut(random);
+    disk.files.powerFailed(random);
     restart(crashed(random), keepsImage);
   }
 

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.cairn.apiprotos.etcdserverpb.DowngradeRequest;
-import io.cairn.apiprotos.etcdserverpb.DowngradeRequest.DowngradeAction;
 import io.cairn.apiprotos.etcdserverpb.HashKVRequest;
 import io.cairn.apiprotos.etcdserverpb.LeaseGrantRequest;
 import io.cairn.consensuspostgres.jdbc.PostgresServer;
@@ -16,8 +14,6 @@ import io.cairn.endtoend.ledger.History;
 import io.cairn.endtoend.ledger.Ledger;
 import io.cairn.endtoend.ledger.LedgerClients;
 import io.cairn.endtoend.ledger.ResumingWatcher;
-import io.cairn.endtoend.monitoring.MetricsPage;
-import io.cairn.kernel.command.VersionLabels;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.simulator.cluster;
 
-import io.cairn.simulator.environment.SimulatedDisk;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.virtualtime.EventQueue;
+import io.cairn.virtualtime.VirtualDisk;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,11 +17,11 @@ final class ImpendingPowerCut {
 
   private final EventQueue queue;
   private final String member;
-  private final SimulatedDisk disk;
+  private final VirtualDisk disk;
   private EventQueue.@Nullable Event atLast;
   private boolean happened;
 
-  ImpendingPowerCut(EventQueue queue, String member, SimulatedDisk disk) {
+  ImpendingPowerCut(EventQueue queue, String member, VirtualDisk disk) {
     this.queue = queue;
     this.member = member;
     this.disk = disk;

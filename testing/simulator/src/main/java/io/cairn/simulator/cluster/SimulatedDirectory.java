@@ -7,12 +7,12 @@ import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.state.Tables;
 import io.cairn.simulator.engines.Engines;
 import io.cairn.simulator.engines.Storage;
-import io.cairn.simulator.environment.SimulatedDisk;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.virtualtime.EventQueue;
+import io.cairn.virtualtime.VirtualDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
@@ -35,7 +35,7 @@ public final class SimulatedDirectory {
   private final String name;
   private final EventQueue queue;
   private final Storage storage;
-  private final SimulatedDisk disk;
+  private final VirtualDisk disk;
 
   /**
    * Holds the storage engine for each engine directory. An engine is ignored if its directory does
@@ -63,7 +63,7 @@ public final class SimulatedDirectory {
    *
    * @param boot the restart count
    */
-  private record Copy(SimulatedDisk.Copy files, Engines engines, long boot) {}
+  private record Copy(VirtualDisk files, Engines engines, long boot) {}
 
   /** Creates an empty directory. */
   public SimulatedDirectory(String name, EventQueue queue, Storage storage, Rng rngOfDisk) {
@@ -71,12 +71,12 @@ public final class SimulatedDirectory {
         name,
         queue,
         storage,
-        new SimulatedDisk(queue, rngOfDisk),
+        new VirtualDisk(queue, rngOfDisk),
         storage.onNewDisk(queue, Tables.ALL));
   }
 
   private SimulatedDirectory(
-      String name, EventQueue queue, Storage storage, SimulatedDisk disk, Engines engines) {
+      String name, EventQueue queue, Storage storage, VirtualDisk disk, Engines engines) {
     this.name = name;
     this.queue = queue;
     this.storage = storage;
@@ -91,7 +91,7 @@ public final class SimulatedDirectory {
 
   /** Returns a copy on another disk. A process may be running. */
   public SimulatedDirectory duplicate(Rng dice) {
-    SimulatedDisk other = new SimulatedDisk(queue, dice.split("copy " + dice.next()));
+    VirtualDisk other = new VirtualDisk(queue, dice.split("copy " + dice.next()));
     other.restore(disk.copy());
     return new SimulatedDirectory(name, queue, storage, other, engines.copy());
   }
@@ -101,7 +101,7 @@ public final class SimulatedDirectory {
     return storage.name();
   }
 
-  public SimulatedDisk disk() {
+  public VirtualDisk disk() {
     return disk;
   }
 

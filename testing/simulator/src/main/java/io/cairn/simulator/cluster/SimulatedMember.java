@@ -4,7 +4,6 @@ package io.cairn.simulator.cluster;
 import io.cairn.kernel.Kernel;
 import io.cairn.member.StartResult;
 import io.cairn.simulator.environment.MemberLife;
-import io.cairn.simulator.environment.SimulatedDisk;
 import io.cairn.simulator.parts.CoreInside;
 import io.cairn.simulator.parts.KnownLog;
 import io.cairn.spi.consensus.Consensus;
@@ -14,6 +13,7 @@ import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
 import io.cairn.virtualtime.EventQueue;
+import io.cairn.virtualtime.VirtualDisk;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -93,7 +93,7 @@ public final class SimulatedMember {
   }
 
   /** The member's disk. */
-  public SimulatedDisk disk() {
+  public VirtualDisk disk() {
     return directory.disk();
   }
 
@@ -493,7 +493,7 @@ public final class SimulatedMember {
 
   /** Stops all faults injected into the member, and starts the member unless it was removed. */
   public void repair() {
-    disk().health(SimulatedDisk.Health.GOOD);
+    disk().health(VirtualDisk.Health.GOOD);
     disk().room(-1);
     powerCut.callOff();
     rebuild.endFaults();

@@ -3,7 +3,6 @@ package io.cairn.simulator.cluster;
 
 import io.cairn.kernel.state.Tables;
 import io.cairn.member.StartResult;
-import io.cairn.simulator.environment.MemberStopped;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.SharedLogConsensus;
 import io.cairn.spi.environment.OnLane;
@@ -14,6 +13,7 @@ import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.store.Bytes;
+import io.cairn.virtualtime.MemberStopped;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -9,6 +9,7 @@ import io.cairn.spi.environment.Rng;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.virtualtime.EventQueue;
+import io.cairn.virtualtime.MemberStopped;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -5,7 +5,6 @@ import io.cairn.simulator.cluster.CoverageCounters;
 import io.cairn.simulator.cluster.SimulatedCluster;
 import io.cairn.simulator.cluster.SimulatedMember;
 import io.cairn.simulator.environment.MemberLife;
-import io.cairn.simulator.environment.SimulatedDisk;
 import io.cairn.simulator.environment.SimulatedNetwork;
 import io.cairn.simulator.load.LoadClient;
 import io.cairn.spi.environment.OnLane;
@@ -13,6 +12,7 @@ import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.ClusterService;
 import io.cairn.spi.store.MaintenanceService;
+import io.cairn.virtualtime.VirtualDisk;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -171,7 +171,7 @@ final class Nemesis {
           member
               .disk()
               .health(
-                  new SimulatedDisk.Health(
+                  new VirtualDisk.Health(
                       300_000,
                       disk.slowMillis() * MILLI,
                       disk.slowPerMille(),

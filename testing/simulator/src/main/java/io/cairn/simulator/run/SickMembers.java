@@ -4,7 +4,6 @@ package io.cairn.simulator.run;
 import io.cairn.simulator.cluster.InvariantFailure;
 import io.cairn.simulator.cluster.SimulatedCluster;
 import io.cairn.simulator.cluster.SimulatedMember;
-import io.cairn.simulator.environment.SimulatedDisk;
 import io.cairn.simulator.environment.SimulatedNetwork;
 import io.cairn.simulator.load.ClientState;
 import io.cairn.simulator.load.Credentials;
@@ -17,6 +16,7 @@ import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.WatchRequest;
 import io.cairn.spi.store.WatchStream;
 import io.cairn.virtualtime.EventQueue;
+import io.cairn.virtualtime.VirtualDisk;
 import java.util.List;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -72,8 +72,8 @@ final class SickMembers {
       case STALLED -> {
         member
             .disk()
-            .health(new SimulatedDisk.Health(300_000, (ILLNESS - 2) * electionNanos, 1000, 0, 0));
-        after(1, () -> member.disk().health(SimulatedDisk.Health.GOOD));
+            .health(new VirtualDisk.Health(300_000, (ILLNESS - 2) * electionNanos, 1000, 0, 0));
+        after(1, () -> member.disk().health(VirtualDisk.Health.GOOD));
       }
       case STUCK -> member.life().stallApplying(queue.now() + ILLNESS * electionNanos);
       case KILLED -> member.crash(false);

@@ -19,6 +19,7 @@ import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.store.Bytes;
 import io.cairn.virtualtime.EventQueue;
+import io.cairn.virtualtime.VirtualDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -28,19 +29,19 @@ import org.junit.jupiter.api.Test;
 
 /** Tests a disk that loses unsynced data, and a log stored on that disk. */
 final class SimulatedDiskTest {
-  private static final SimulatedDisk.Health FAILING = new SimulatedDisk.Health(0, 0, 0, 10_000, 0);
+  private static final VirtualDisk.Health FAILING = new VirtualDisk.Health(0, 0, 0, 10_000, 0);
 
   private final EventQueue queue = new EventQueue();
 
-  private SimulatedDisk disk(long seed) {
-    return new SimulatedDisk(queue, new SplitMixRng(seed));
+  private VirtualDisk disk(long seed) {
+    return new VirtualDisk(queue, new SplitMixRng(seed));
   }
 
   private static void write(DiskFile file, int at, String text) throws IOException {
     file.write(at, Bytes.utf8(text).asByteBuffer());
   }
 
-  private static String read(SimulatedDisk disk, String path) throws IOException {
+  private static String read(VirtualDisk disk, String path) throws IOException {
     DiskFile file = disk.open(path);
     ByteBuffer content = ByteBuffer.allocate((int) file.size());
     file.read(0, content);
@@ -50,7 +51,7 @@ final class SimulatedDiskTest {
   @Test
   void syncOfTheRootKeepsItsFiles() throws IOException {
     for (long seed = 0; seed < 20; seed++) {
-      SimulatedDisk disk = disk(seed);
+      VirtualDisk disk = disk(seed);
       disk.create("log").close();
       disk.syncDirectory("");
       disk.powerFailed();
@@ -64,7 +65,7 @@ final class SimulatedDiskTest {
     TreeSet<String> left = new TreeSet<>();
 
     for (long seed = 0; seed < 40; seed++) {
-      SimulatedDisk disk = disk(seed);
+      VirtualDisk disk = disk(seed);
       DiskFile file = disk.create("d/f");
       disk.syncDirectory("d");
       write(file, 0, "old");
@@ -79,7 +80,7 @@ final class SimulatedDiskTest {
 
   @Test
   void onlyBytesBeforeTheLastDurableAppendAreCovered() throws IOException {
-    SimulatedDisk disk = disk(1);
+    VirtualDisk disk = disk(1);
     DiskFile file = disk.create("d/f");
     file.write(0, ByteBuffer.allocate(100));
     file.sync();
@@ -107,15 +108,15 @@ final class SimulatedDiskTest {
     TreeSet<String> left = new TreeSet<>();
 
     for (long seed = 0; seed < 100; seed++) {
-      SimulatedDisk disk = disk(seed);
+      VirtualDisk disk = disk(seed);
       DiskFile file = disk.create("d/f");
       disk.syncDirectory("d");
-      write(file, 0, "a".repeat(PowerFailure.SECTOR) + "b".repeat(PowerFailure.SECTOR));
+      write(file, 0, "a".repeat(VirtualDisk.SECTOR) + "b".repeat(VirtualDisk.SECTOR));
       file.sync();
-      write(file, 0, "c".repeat(PowerFailure.SECTOR) + "d".repeat(PowerFailure.SECTOR));
+      write(file, 0, "c".repeat(VirtualDisk.SECTOR) + "d".repeat(VirtualDisk.SECTOR));
       disk.powerFailed();
       String text = read(disk, "d/f");
-      left.add("" + text.charAt(0) + text.charAt(PowerFailure.SECTOR));
+      left.add("" + text.charAt(0) + text.charAt(VirtualDisk.SECTOR));
     }
 
     assertThat(left).containsExactly("ab", "ad", "cb", "cd");
@@ -124,7 +125,7 @@ final class SimulatedDiskTest {
   @Test
   void renameNeverSurvivesWithoutTheSyncBeforeIt() throws IOException {
     for (long seed = 0; seed < 40; seed++) {
-      SimulatedDisk disk = disk(seed);
+      VirtualDisk disk = disk(seed);
       disk.syncsAreInvisibleWhile(() -> true);
       DiskFile file = disk.create("d/temporary");
       queue.at(
@@ -150,7 +151,7 @@ final class SimulatedDiskTest {
     TreeSet<Boolean> there = new TreeSet<>();
 
     for (long seed = 0; seed < 40; seed++) {
-      SimulatedDisk disk = disk(seed);
+      VirtualDisk disk = disk(seed);
       disk.create("d/f").sync();
       disk.powerFailed();
       there.add(disk.exists("d/f"));
@@ -161,7 +162,7 @@ final class SimulatedDiskTest {
 
   @Test
   void dataOfFailedSyncStaysLostAfterLaterSync() throws IOException {
-    SimulatedDisk disk = disk(1);
+    VirtualDisk disk = disk(1);
     DiskFile file = disk.create("d/f");
     disk.syncDirectory("d");
     write(file, 0, "old");
@@ -170,7 +171,7 @@ final class SimulatedDiskTest {
     disk.health(FAILING);
 
     assertThatThrownBy(file::sync).isInstanceOf(IOException.class);
-    disk.health(SimulatedDisk.Health.GOOD);
+    disk.health(VirtualDisk.Health.GOOD);
     file.sync();
 
     assertThat(read(disk, "d/f")).isEqualTo("new");
@@ -180,7 +181,7 @@ final class SimulatedDiskTest {
 
   @Test
   void theProcessesOfADeadMachineCanDoNothing() throws IOException {
-    SimulatedDisk disk = disk(1);
+    VirtualDisk disk = disk(1);
     DiskFile file = disk.create("d/f");
 
     disk.powerFailed();
@@ -191,7 +192,7 @@ final class SimulatedDiskTest {
   /** The log must not treat data as durable if the data is only in the page cache. */
   @Test
   void logSurvivesPowerFailureAfterFailedSyncInEarlierRun() throws IOException {
-    SimulatedDisk disk = disk(1);
+    VirtualDisk disk = disk(1);
     Wal first = open(disk);
     first.append(entries(1));
     first.sync();
@@ -200,7 +201,7 @@ final class SimulatedDiskTest {
     assertThatThrownBy(first::sync).isInstanceOf(IOException.class);
 
     disk.processDied();
-    disk.health(SimulatedDisk.Health.GOOD);
+    disk.health(VirtualDisk.Health.GOOD);
     Wal second = open(disk);
     long last = second.recovered().lastIndex();
     second.append(entries(last + 1));
@@ -233,7 +234,7 @@ final class SimulatedDiskTest {
     assertThat(ranAt.getLast()).isGreaterThan(syncNanos);
   }
 
-  private Wal open(SimulatedDisk disk) throws IOException {
+  private Wal open(VirtualDisk disk) throws IOException {
     MemberLife life =
         new MemberLife(queue, "m1", Machine.HEALTHY, new SplitMixRng(7), new Unobserved());
     Lane lane = life.lane("wal-segments");

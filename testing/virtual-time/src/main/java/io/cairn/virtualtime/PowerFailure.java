@@ -1,42 +1,42 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.simulator.environment;
+package io.cairn.virtualtime;
 
-import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Rng;
+import static io.cairn.virtualtime.VirtualDisk.SECTOR;
+
 import io.cairn.spi.store.Bytes;
+import java.util.function.IntUnaryOperator;
 
 /**
  * The effect of one power failure on data that is not durable. One of the following survives:
  * everything, nothing, a random subset of the writes, random sectors of each write, or a prefix of
  * each write. The same choice applies to all files.
  */
-@OnLane("simulation")
 final class PowerFailure {
-  /** The smallest unit that is written atomically. */
-  static final int SECTOR = 512;
-
   private static final int ALL = 0;
   private static final int HALF = 2;
   private static final int TORN = 3;
   private static final int TORN_IN_ORDER = 4;
 
-  private final Rng rng;
+  /** Draws a number below its argument. */
+  private final IntUnaryOperator below;
+
   private final int mode;
   private long tornWrites;
 
-  private PowerFailure(Rng rng, int mode) {
-    this.rng = rng;
+  private PowerFailure(IntUnaryOperator below, int mode) {
+    this.below = below;
     this.mode = mode;
   }
 
   /** A power failure between two disk operations. */
-  static PowerFailure atRest(Rng rng) {
-    return new PowerFailure(rng, rng.below(TORN_IN_ORDER + 1));
+  static PowerFailure atRest(IntUnaryOperator below) {
+    return new PowerFailure(below, below.applyAsInt(TORN_IN_ORDER + 1));
   }
 
   /** A power failure in the middle of a disk operation, which tears writes. */
-  static PowerFailure withinAnOperation(Rng rng) {
-    return new PowerFailure(rng, rng.below(3) == 0 ? rng.below(TORN) : TORN + rng.below(2));
+  static PowerFailure withinAnOperation(IntUnaryOperator below) {
+    return new PowerFailure(
+        below, below.applyAsInt(3) == 0 ? below.applyAsInt(TORN) : TORN + below.applyAsInt(2));
   }
 
   /**
@@ -44,7 +44,7 @@ final class PowerFailure {
    * operation is a write or a directory change.
    */
   boolean spares() {
-    return mode == ALL || mode >= TORN || (mode == HALF && rng.below(2) == 0);
+    return mode == ALL || mode >= TORN || (mode == HALF && below.applyAsInt(2) == 0);
   }
 
   /** Returns the part of a surviving write that reached the disk. */
@@ -66,9 +66,11 @@ final class PowerFailure {
     long last = (write.at() + bytes.length - 1) / SECTOR;
     int kept = 0;
     long from =
-        mode == TORN_IN_ORDER ? first + rng.below((int) Math.max(1, last - first + 2)) : first;
+        mode == TORN_IN_ORDER
+            ? first + below.applyAsInt((int) Math.max(1, last - first + 2))
+            : first;
     for (long sector = first; sector <= last && bytes.length > 0; sector++) {
-      if (mode == TORN_IN_ORDER ? sector >= from : rng.below(2) == 0) {
+      if (mode == TORN_IN_ORDER ? sector >= from : below.applyAsInt(2) == 0) {
         int begin = (int) Math.max(0, sector * SECTOR - write.at());
         int end = (int) Math.min(bytes.length, (sector + 1) * SECTOR - write.at());
         for (int i = begin; i < end; i++) {

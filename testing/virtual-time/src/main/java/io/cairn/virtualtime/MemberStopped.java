@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.simulator.environment;
+package io.cairn.virtualtime;
 
-/** Thrown to unwind the stack when a member terminates its own process. */
+/** Thrown to unwind the stack when the process of a member ends. */
 public final class MemberStopped extends Error {
   private static final long serialVersionUID = 1L;
 
-  MemberStopped(String what, Throwable cause) {
+  public MemberStopped(String what, Throwable cause) {
     super(what, cause);
   }
 }

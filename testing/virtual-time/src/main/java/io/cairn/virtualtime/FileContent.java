@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.simulator.environment;
+package io.cairn.virtualtime;
 
-import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -11,7 +10,6 @@ import java.util.List;
  * The content of a file: the bytes that readers see, the bytes on the medium, and the pending
  * writes. A crash may keep or lose each pending write.
  */
-@OnLane("simulation")
 final class FileContent {
   /** A write at a file offset. If only the file size changes, {@code bytes} is empty. */
   record Write(long at, Bytes bytes, long sizeAfter) {
@@ -73,7 +71,7 @@ final class FileContent {
    */
   private long dataEnd;
 
-  /** See {@link SimulatedDisk#coveredBytes}. */
+  /** See {@link VirtualDisk#coveredBytes}. */
   long coveredBytes;
 
   private static byte[] put(byte[] target, Write write) {
