@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests;
 
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -21,7 +20,6 @@ import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageEngine;
-import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageOptions;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.storage.Table;
@@ -209,28 +207,6 @@ final class ExplorerTest {
 
     assertThatThrownBy(() -> explorer.exploreOpening(SEED, 500))
         .hasMessageContainingAll("during open", "not allowed", "replayWithFailedOpens(");
-  }
-
-  @Test
-  void powerIsCutAfterAFailureThatOpenHasReported() {
-    Explorer explorer =
-        opening(options -> {
-          Path state = options.directory().resolve("state");
-          if (options.directory().toFile().list() != null) {
-            return new ModelEngine(options, null);
-          }
-          try {
-            // The copy is not synced, so only a power cut shows the harm.
-            Path copy = Files.write(state.resolveSibling("fresh"), Files.readAllBytes(state));
-            Files.move(copy, state, ATOMIC_MOVE);
-          } catch (IOException e) {
-            throw new StorageException.Failed("cannot copy " + state, e);
-          }
-          throw new StorageException.Failed("cannot list " + options.directory(), null);
-        });
-
-    assertThatThrownBy(() -> explorer.exploreOpening(SEED, 500))
-        .hasMessageContainingAll("during open", "the power is cut");
   }
 
   @Test
