@@ -10,16 +10,17 @@ import io.cairn.apigrpc.memory.ResponseMemoryLimiter;
 import io.cairn.apigrpc.service.GatewayWatchCall;
 import io.cairn.apigrpc.service.RouteServices;
 import io.cairn.apigrpc.service.ServiceBuilder;
-import io.cairn.apigrpc.wire.KvRequests;
 import io.cairn.apigrpc.wire.Replies;
 import io.cairn.apigrpc.wire.Reply;
 import io.cairn.grpctls.TlsGate;
+import io.cairn.internal.KvRequests;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.route.MountedRoutes;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.StoreService;
+import io.cairn.spi.store.WireCursor;
 import io.cairn.spi.tls.TlsIdentity;
 import io.grpc.Attributes;
 import io.grpc.Metadata;
@@ -70,7 +71,11 @@ public final class GatewayServices {
     this.methods = new MethodTable(all);
     all.add(
         new ServiceBuilder("etcdserverpb.KV", environment)
-            .unary("Range", KvRequests::range, store.kv()::range, Replies::range)
+            .unary(
+                "Range",
+                message -> KvRequests.range(new WireCursor(message)),
+                store.kv()::range,
+                Replies::range)
             .build());
     this.wholeMethods = new MethodTable(all);
   }

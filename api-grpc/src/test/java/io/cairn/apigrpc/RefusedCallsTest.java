@@ -133,7 +133,7 @@ final class RefusedCallsTest {
     assertFails(
         () -> fixture.call("etcdserverpb.KV/Put", message),
         Status.Code.INTERNAL,
-        "grpc: error unmarshalling request: unknown wire type 7");
+        "grpc: error unmarshalling request: unknown wire type 7 (at offset 2)");
     assertThat(kv().put(PutRequest.getDefaultInstance()).getHeader().getRevision()).isEqualTo(9);
   }
 

@@ -4,7 +4,6 @@ package io.cairn.apigrpc.call;
 import io.cairn.apigrpc.memory.RequestMemoryLimiter;
 import io.cairn.apigrpc.memory.ResponseMemoryLimiter;
 import io.cairn.apigrpc.metrics.MethodMetrics;
-import io.cairn.apigrpc.wire.MalformedMessage;
 import io.cairn.apigrpc.wire.Reply;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.memory.MemoryAccount;
@@ -12,6 +11,7 @@ import io.cairn.spi.memory.MemoryCharge;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.MalformedMessage;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.tracing.RequestTracer;
@@ -342,7 +342,7 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
     try {
       receive(message);
     } catch (MalformedMessage e) {
-      close(StatusMapping.malformed(e.what()));
+      close(StatusMapping.malformed(String.valueOf(e.getMessage())));
     } catch (Throwable e) {
       fail(e);
     }

@@ -9,7 +9,6 @@ import io.cairn.apigrpc.service.ServerStreamingCall.Source;
 import io.cairn.apigrpc.wire.AuthMessages;
 import io.cairn.apigrpc.wire.ClusterMessages;
 import io.cairn.apigrpc.wire.GeneratedMessages;
-import io.cairn.apigrpc.wire.KvRequests;
 import io.cairn.apigrpc.wire.LeaseMessages;
 import io.cairn.apigrpc.wire.MaintenanceMessages;
 import io.cairn.apigrpc.wire.Replies;
@@ -21,6 +20,7 @@ import io.cairn.apiprotos.etcdserverpb.LeaseLeasesRequest;
 import io.cairn.apiprotos.etcdserverpb.LeaseTimeToLiveRequest;
 import io.cairn.apiprotos.etcdserverpb.SnapshotRequest;
 import io.cairn.apiprotos.etcdserverpb.StatusRequest;
+import io.cairn.internal.KvRequests;
 import io.cairn.internal.coordination.Elections;
 import io.cairn.internal.coordination.Locks;
 import io.cairn.spi.store.AuthService;
@@ -34,6 +34,7 @@ import io.cairn.spi.store.RangeStream;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.store.WatchService;
+import io.cairn.spi.store.WireCursor;
 import io.grpc.ServerServiceDefinition;
 import java.util.List;
 
@@ -65,15 +66,30 @@ public final class EtcdServices {
 
   private static ServerServiceDefinition kv(KvService kv, CallEnvironment environment) {
     return new ServiceBuilder("etcdserverpb.KV", environment)
-        .unary("Range", KvRequests::range, kv::rangeOfAnyLength, Replies::anyRangeResponse)
-        .unary("Put", KvRequests::put, kv::put, Replies::put)
-        .unary("DeleteRange", KvRequests::delete, kv::delete, Replies::delete)
         .unary(
-            "Txn", message -> KvRequests.txn(message, kv.txnElementsMax()), kv::txn, Replies::txn)
-        .unary("Compact", KvRequests::compact, kv::compact, Replies::header)
+            "Range",
+            message -> KvRequests.range(new WireCursor(message)),
+            kv::rangeOfAnyLength,
+            Replies::anyRangeResponse)
+        .unary("Put", message -> KvRequests.put(new WireCursor(message)), kv::put, Replies::put)
+        .unary(
+            "DeleteRange",
+            message -> KvRequests.delete(new WireCursor(message)),
+            kv::delete,
+            Replies::delete)
+        .unary(
+            "Txn",
+            message -> KvRequests.txn(new WireCursor(message), kv.txnElementsMax()),
+            kv::txn,
+            Replies::txn)
+        .unary(
+            "Compact",
+            message -> KvRequests.compact(new WireCursor(message)),
+            kv::compact,
+            Replies::header)
         .pulled(
             "RangeStream",
-            KvRequests::range,
+            message -> KvRequests.range(new WireCursor(message)),
             (caller, request) -> kv.rangeStream(caller, request).thenApply(EtcdServices::parts))
         .build();
   }

@@ -23,7 +23,7 @@ public record UnaryMethod<Q, R>(
     /**
      * Decodes {@code message}.
      *
-     * @throws io.cairn.apigrpc.wire.MalformedMessage if it is invalid
+     * @throws io.cairn.spi.store.MalformedMessage if it is invalid
      */
     Q decode(Bytes message);
   }

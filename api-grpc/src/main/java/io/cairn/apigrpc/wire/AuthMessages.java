@@ -121,13 +121,13 @@ public final class AuthMessages {
         // This response has only a header.
       }
       case AuthResult.Status status -> {
-        out.varint(0x18, status.authRevision());
-        out.bool(0x10, status.enabled());
+        out.number(3, status.authRevision());
+        out.flag(2, status.enabled());
       }
-      case AuthResult.Token token -> out.text(0x12, token.token());
+      case AuthResult.Token token -> out.text(2, token.token());
       case AuthResult.Names names -> {
         for (String name : names.names().reversed()) {
-          out.presentBytes(0x12, Bytes.utf8(name));
+          out.presentBytes(2, Bytes.utf8(name));
         }
       }
       case AuthResult.Permissions permissions -> permissions(out, permissions.permissions());
@@ -139,10 +139,10 @@ public final class AuthMessages {
   private static void permissions(Reply out, List<AuthRequest.Permission> permissions) {
     for (AuthRequest.Permission permission : permissions.reversed()) {
       long end = out.size();
-      out.bytes(0x1a, permission.range().end());
-      out.bytes(0x12, permission.range().key());
-      out.varint(
-          0x08,
+      out.bytes(3, permission.range().end());
+      out.bytes(2, permission.range().key());
+      out.number(
+          1,
           switch (permission.kind()) {
             case READ -> Permission.Type.READ_VALUE;
             case WRITE -> Permission.Type.WRITE_VALUE;
@@ -150,7 +150,7 @@ public final class AuthMessages {
             case UNKNOWN ->
                 throw new IllegalArgumentException("a stored permission has an unknown type");
           });
-      out.message(0x12, end);
+      out.message(2, end);
     }
   }
 

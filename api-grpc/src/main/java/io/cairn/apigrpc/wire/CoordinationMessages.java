@@ -110,7 +110,7 @@ public final class CoordinationMessages {
   /** Writes a {@code LeaderResponse}. */
   public static Reply leader(Leader leader) {
     Reply out = new Reply(64);
-    out.presentBytes(0x12, KeyValueFormat.encode(leader.kv()));
+    out.presentBytes(2, KeyValueFormat.encode(leader.kv()));
     Replies.header(out, leader.header());
     return out;
   }

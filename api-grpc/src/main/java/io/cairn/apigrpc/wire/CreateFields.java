@@ -3,6 +3,7 @@ package io.cairn.apigrpc.wire;
 
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.WatchRequest;
+import io.cairn.spi.store.WireCursor;
 
 /** Collects the fields of a {@code WatchCreateRequest}. */
 final class CreateFields {
@@ -20,23 +21,24 @@ final class CreateFields {
   private long watchId;
   private boolean fragment;
 
-  void merge(ProtoReader in) {
-    for (int tag = in.tag(); tag != 0; tag = in.tag()) {
+  void merge(WireCursor in) {
+    while (in.hasMore()) {
+      int tag = in.tag();
       switch (tag) {
         case 0x0a -> key = in.bytes();
         case 0x12 -> rangeEnd = in.bytes();
-        case 0x18 -> startRevision = in.int64();
+        case 0x18 -> startRevision = in.varint();
         case 0x20 -> progressNotify = in.bool();
         case 0x28 -> filter(in.int32());
         case 0x2a -> {
-          int outer = in.enterPacked();
+          int outer = in.enter();
           while (in.hasMore()) {
             filter(in.int32());
           }
-          in.leavePacked(outer);
+          in.leave(outer);
         }
         case 0x30 -> prevKv = in.bool();
-        case 0x38 -> watchId = in.int64();
+        case 0x38 -> watchId = in.varint();
         case 0x40 -> fragment = in.bool();
         default -> in.skip(tag);
       }

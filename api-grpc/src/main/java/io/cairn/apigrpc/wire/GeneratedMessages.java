@@ -10,6 +10,7 @@ import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
 import io.cairn.apiprotos.etcdserverpb.ResponseHeader;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.MalformedMessage;
 
 /**
  * Converts between byte slices and protobuf's generated classes, for messages that are too rare to

@@ -10,6 +10,7 @@ import io.cairn.spi.store.LeaseService.Granted;
 import io.cairn.spi.store.LeaseService.KeptAlive;
 import io.cairn.spi.store.LeaseService.Leases;
 import io.cairn.spi.store.LeaseService.TimeToLive;
+import io.cairn.spi.store.WireCursor;
 
 /** Reads and writes the messages of etcd's Lease service. */
 public final class LeaseMessages {
@@ -23,14 +24,14 @@ public final class LeaseMessages {
 
   /** Reads a {@code LeaseKeepAliveRequest} and returns the lease ID. */
   public static long keepAlive(Bytes message) {
-    return new ProtoReader(message).lastInt64(0x08, 0);
+    return new WireCursor(message).lastVarint(0x08, 0);
   }
 
   /** Writes a {@code LeaseKeepAliveResponse}. */
   public static Reply keptAlive(KeptAlive result) {
     Reply out = new Reply(80);
-    out.varint(0x18, result.ttlSeconds());
-    out.varint(0x10, result.id());
+    out.number(3, result.ttlSeconds());
+    out.number(2, result.id());
     Replies.header(out, result.header());
     return out;
   }
@@ -48,10 +49,10 @@ public final class LeaseMessages {
   /** Writes a {@code LeaseTimeToLiveResponse}. */
   public static Reply timeToLive(TimeToLive result) {
     Reply out = new Reply(80);
-    result.keys().reversed().forEach(key -> out.presentBytes(0x2a, key));
-    out.varint(0x20, result.grantedTtlSeconds());
-    out.varint(0x18, result.ttlSeconds());
-    out.varint(0x10, result.id());
+    result.keys().reversed().forEach(key -> out.presentBytes(5, key));
+    out.number(4, result.grantedTtlSeconds());
+    out.number(3, result.ttlSeconds());
+    out.number(2, result.id());
     Replies.header(out, result.header());
     return out;
   }

@@ -147,9 +147,9 @@ public final class MaintenanceMessages {
   /** Writes a {@code SnapshotResponse}, which has no header. */
   public static Reply snapshot(BackupStream.Chunk chunk) {
     Reply out = new Reply(32);
-    out.bytes(0x22, STORAGE_VERSION);
-    out.bytes(0x1a, chunk.data());
-    out.varint(0x10, chunk.remainingBytes());
+    out.bytes(4, STORAGE_VERSION);
+    out.bytes(3, chunk.data());
+    out.number(2, chunk.remainingBytes());
     return out;
   }
 

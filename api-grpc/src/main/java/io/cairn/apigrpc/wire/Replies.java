@@ -61,7 +61,7 @@ public final class Replies {
    */
   public static Reply rangeFields(List<Bytes> kvs) {
     Reply out = new Reply(PER_SLICE * kvs.size());
-    messages(out, 0x12, kvs);
+    messages(out, 2, kvs);
     return out;
   }
 
@@ -73,15 +73,15 @@ public final class Replies {
   }
 
   private static void putTail(Reply out, RangeAnswer response) {
-    out.varint(0x20, response.count());
-    out.bool(0x18, response.more());
+    out.number(4, response.count());
+    out.flag(3, response.more());
   }
 
   /** Writes a {@code RangeStreamResponse}; only the last part of a stream has a header. */
   public static Reply rangePart(RangeStream.Part part) {
     Reply out = new Reply(SMALL + PER_SLICE * part.result().kvs().size());
     put(out, part.result(), part.last());
-    out.message(0x0a, 0);
+    out.message(1, 0);
     return out;
   }
 
@@ -141,45 +141,45 @@ public final class Replies {
 
   private static void putHead(Reply out, WatchMessage message, Function<Reason, String> reasons) {
     switch (message) {
-      case WatchMessage.Events events -> out.bool(0x38, events.fragment());
-      case WatchMessage.Created _ -> out.bool(0x18, true);
+      case WatchMessage.Events events -> out.flag(7, events.fragment());
+      case WatchMessage.Created _ -> out.flag(3, true);
       case WatchMessage.Progress _ -> {
         // This message has only a header.
       }
       case WatchMessage.Refused refused -> {
-        out.text(0x32, reasons.apply(refused.reason()));
-        out.bool(0x20, true);
-        out.bool(0x18, true);
+        out.text(6, reasons.apply(refused.reason()));
+        out.flag(4, true);
+        out.flag(3, true);
       }
       case WatchMessage.Canceled canceled -> {
         Reason reason = canceled.reason();
         if (reason != null) {
-          out.text(0x32, reasons.apply(reason));
+          out.text(6, reasons.apply(reason));
         }
-        out.varint(0x28, canceled.compactRevision());
-        out.bool(0x20, true);
+        out.number(5, canceled.compactRevision());
+        out.flag(4, true);
       }
     }
-    out.varint(0x10, message.watchId());
+    out.number(2, message.watchId());
     header(out, message.header());
   }
 
   /** Writes the field {@code header}, which is number 1 in every response. */
   static void header(Reply out, ResponseHeader header) {
     long end = out.size();
-    out.varint(0x28, header.leaderId());
-    out.varint(0x20, header.term());
-    out.varint(0x18, header.revision());
-    out.varint(0x10, header.memberId());
-    out.varint(0x08, header.clusterId());
-    out.message(0x0a, end);
+    out.number(5, header.leaderId());
+    out.number(4, header.term());
+    out.number(3, header.revision());
+    out.number(2, header.memberId());
+    out.number(1, header.clusterId());
+    out.message(1, end);
   }
 
   private static void put(Reply out, RangeResult result, boolean withHeader) {
     if (withHeader) {
       putTail(out, result);
     }
-    messages(out, 0x12, result.kvs());
+    messages(out, 2, result.kvs());
     if (withHeader) {
       header(out, result.header());
     }
@@ -188,14 +188,14 @@ public final class Replies {
   private static void put(Reply out, PutResult result) {
     Bytes prevKv = result.prevKv();
     if (prevKv != null) {
-      out.presentBytes(0x12, prevKv);
+      out.presentBytes(2, prevKv);
     }
     header(out, result.header());
   }
 
   private static void put(Reply out, DeleteResult result) {
-    messages(out, 0x1a, result.prevKvs());
-    out.varint(0x10, result.deleted());
+    messages(out, 3, result.prevKvs());
+    out.number(2, result.deleted());
     header(out, result.header());
   }
 
@@ -206,34 +206,34 @@ public final class Replies {
       switch (results.get(i)) {
         case RangeResult range -> {
           put(out, range, true);
-          out.message(0x0a, end);
+          out.message(1, end);
         }
         case PutResult put -> {
           put(out, put);
-          out.message(0x12, end);
+          out.message(2, end);
         }
         case DeleteResult delete -> {
           put(out, delete);
-          out.message(0x1a, end);
+          out.message(3, end);
         }
         case TxnResult txn -> {
           put(out, txn);
-          out.message(0x22, end);
+          out.message(4, end);
         }
       }
-      out.message(0x1a, end);
+      out.message(3, end);
     }
-    out.bool(0x10, result.succeeded());
+    out.flag(2, result.succeeded());
     header(out, result.header());
   }
 
-  private static void messages(Reply out, int tag, List<Bytes> messages) {
+  private static void messages(Reply out, int field, List<Bytes> messages) {
     int count = messages.size();
     if (count > 1) {
       out.expectSlices(count);
     }
     for (int i = count - 1; i >= 0; i--) {
-      out.presentBytes(tag, messages.get(i));
+      out.presentBytes(field, messages.get(i));
     }
   }
 }

@@ -2,7 +2,9 @@
 package io.cairn.apigrpc.wire;
 
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.MalformedMessage;
 import io.cairn.spi.store.WatchRequest;
+import io.cairn.spi.store.WireCursor;
 
 /** A request on a watch stream. */
 public sealed interface WatchCommand {
@@ -25,11 +27,12 @@ public sealed interface WatchCommand {
    * @throws MalformedMessage if the bytes are invalid
    */
   static WatchCommand parse(Bytes message) {
-    ProtoReader in = new ProtoReader(message);
+    WireCursor in = new WireCursor(message);
     int member = 0;
     CreateFields create = new CreateFields();
     long canceled = 0;
-    for (int tag = in.tag(); tag != 0; tag = in.tag()) {
+    while (in.hasMore()) {
+      int tag = in.tag();
       if (tag != 0x0a && tag != 0x12 && tag != 0x1a) {
         in.skip(tag);
         continue;
@@ -44,7 +47,7 @@ public sealed interface WatchCommand {
       int outer = in.enter();
       switch (tag) {
         case 0x0a -> create.merge(in);
-        case 0x12 -> canceled = in.lastInt64(0x08, canceled);
+        case 0x12 -> canceled = in.lastVarint(0x08, canceled);
         default -> passOver(in);
       }
       in.leave(outer);
@@ -57,9 +60,9 @@ public sealed interface WatchCommand {
     };
   }
 
-  private static void passOver(ProtoReader in) {
-    for (int tag = in.tag(); tag != 0; tag = in.tag()) {
-      in.skip(tag);
+  private static void passOver(WireCursor in) {
+    while (in.hasMore()) {
+      in.skip(in.tag());
     }
   }
 }

@@ -7,8 +7,7 @@
  * <p>This package must never depend on calls, statuses or threads. It checks only the encoding of a
  * request, not its meaning, and accepts exactly the input that the generated classes accept.
  *
- * <p>Start reading at {@link io.cairn.apigrpc.wire.ProtoReader} and {@link
- * io.cairn.apigrpc.wire.Reply}.
+ * <p>Start reading at {@link io.cairn.internal.KvRequests} and {@link io.cairn.apigrpc.wire.Reply}.
  */
 @NullMarked
 package io.cairn.apigrpc.wire;

@@ -13,7 +13,10 @@ import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.apiprotos.etcdserverpb.TxnRequest;
 import io.cairn.apiprotos.etcdserverpb.WatchRequest;
+import io.cairn.internal.KvRequests;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.MalformedMessage;
+import io.cairn.spi.store.WireCursor;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
@@ -48,27 +51,27 @@ final class RequestFuzzTest {
       List.of(
           new Row(
               "RangeRequest",
-              KvRequests::range,
+              message -> KvRequests.range(new WireCursor(message)),
               RangeRequest.getDefaultInstance(),
               message -> Wanted.range((RangeRequest) message)),
           new Row(
               "PutRequest",
-              KvRequests::put,
+              message -> KvRequests.put(new WireCursor(message)),
               PutRequest.getDefaultInstance(),
               message -> Wanted.put((PutRequest) message)),
           new Row(
               "DeleteRangeRequest",
-              KvRequests::delete,
+              message -> KvRequests.delete(new WireCursor(message)),
               DeleteRangeRequest.getDefaultInstance(),
               message -> Wanted.delete((DeleteRangeRequest) message)),
           new Row(
               "TxnRequest",
-              message -> KvRequests.txn(message, Integer.MAX_VALUE),
+              message -> KvRequests.txn(new WireCursor(message), Integer.MAX_VALUE),
               TxnRequest.getDefaultInstance(),
               message -> Wanted.txn((TxnRequest) message)),
           new Row(
               "CompactionRequest",
-              KvRequests::compact,
+              message -> KvRequests.compact(new WireCursor(message)),
               CompactionRequest.getDefaultInstance(),
               message -> Wanted.compact((CompactionRequest) message)),
           new Row(
@@ -170,7 +173,7 @@ final class RequestFuzzTest {
     try {
       found = row.byHand().apply(slice);
     } catch (MalformedMessage e) {
-      if (e.what().equals(ProtoReader.NUMBER_TOO_LONG)) {
+      if (String.valueOf(e.getMessage()).contains("longer than ten bytes")) {
         return false; // Generated parsers refuse only some of these.
       }
     }
@@ -197,7 +200,7 @@ final class RequestFuzzTest {
 
   private static CodedInputStream input(byte[] message) {
     CodedInputStream input = CodedInputStream.newInstance(message);
-    var _ = input.setRecursionLimit(ProtoReader.DEPTH_MAX);
+    var _ = input.setRecursionLimit(WireCursor.DEPTH_MAX);
     return input;
   }
 }

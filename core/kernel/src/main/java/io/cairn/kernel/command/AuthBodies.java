@@ -2,6 +2,7 @@
 package io.cairn.kernel.command;
 
 import io.cairn.internal.AccountLogin;
+import io.cairn.internal.MessageWriter;
 import io.cairn.spi.auth.PasswordCheck.Account;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthRequest.Permission;
@@ -32,9 +33,6 @@ final class AuthBodies {
   private static final int ROLE_REVOKE_PERMISSION = 1204;
 
   private static final int FIELDS = 4;
-
-  private static final EnumNumbers<Kind> KINDS =
-      new EnumNumbers<>(List.of(Kind.READ, Kind.WRITE, Kind.READWRITE), Kind.UNKNOWN);
 
   private AuthBodies() {}
 
@@ -69,7 +67,7 @@ final class AuthBodies {
   /** Writes the requests in order, each under the field number that it has in an envelope. */
   static void write(MessageWriter out, List<AuthRequest> requests) {
     for (AuthRequest request : requests.reversed()) {
-      int end = out.size();
+      long end = out.size();
       write(out, request);
       out.message(number(request), end);
     }
@@ -82,7 +80,7 @@ final class AuthBodies {
   }
 
   static void write(MessageWriter out, AuthRequest request) {
-    int end = out.size();
+    long end = out.size();
     switch (request) {
       case AuthRequest.Enable _, AuthRequest.Disable _ -> {
         // These messages have no fields.
@@ -92,7 +90,7 @@ final class AuthBodies {
       case AuthRequest.UserAdd(String name, String hash, boolean noPassword) -> {
         out.text(4, hash);
         if (noPassword) {
-          int options = out.size();
+          long options = out.size();
           out.flag(1, true);
           out.message(3, options);
         }
@@ -108,7 +106,7 @@ final class AuthBodies {
         if (permission != null) {
           out.bytes(3, permission.range().end());
           out.bytes(2, permission.range().key());
-          out.number(1, KINDS.number(permission.kind()));
+          out.constant(1, permission.kind());
           out.message(2, end);
         }
         out.text(1, role);
@@ -153,7 +151,7 @@ final class AuthBodies {
       case ROLE_GRANT_PERMISSION -> {
         Bytes permission = fields[2];
         yield new AuthRequest.RoleGrantPermission(
-            first, permission == null ? null : permission(new WireCursor(permission)));
+            first, permission == null ? null : permission(WireCursor.strict(permission)));
       }
       case ROLE_REVOKE_PERMISSION ->
           new AuthRequest.RoleRevokePermission(
@@ -165,7 +163,7 @@ final class AuthBodies {
   static List<AuthRequest> readAll(WireCursor in) {
     List<AuthRequest> requests = new ArrayList<>();
     while (in.hasMore()) {
-      requests.add(read(CommandCodec.delimitedField(in), new WireCursor(in.bytes())));
+      requests.add(read(CommandCodec.delimitedField(in), WireCursor.strict(in.bytes())));
     }
     return requests;
   }
@@ -189,26 +187,26 @@ final class AuthBodies {
         case 0x0a -> fingerprint = in.bytes().toUtf8();
         case 0x12 -> user = in.bytes().toUtf8();
         case 0x1a -> roles.add(in.bytes().toUtf8());
-        default -> throw CommandCodec.unexpected(in, tag);
+        default -> in.skip(tag);
       }
     }
     return new AccountLogin(fingerprint, new Account(user, roles));
   }
 
   private static Permission permission(WireCursor in) {
-    long kind = 0;
+    Kind kind = Kind.READ;
     Bytes key = Bytes.EMPTY;
     Bytes end = Bytes.EMPTY;
     while (in.hasMore()) {
       int tag = in.tag();
       switch (tag) {
-        case 0x08 -> kind = in.varint();
+        case 0x08 -> kind = in.constant(Kind.values());
         case 0x12 -> key = in.bytes();
         case 0x1a -> end = in.bytes();
-        default -> throw CommandCodec.unexpected(in, tag);
+        default -> in.skip(tag);
       }
     }
-    return new Permission(KINDS.constant(kind), new KeyRange(key, end));
+    return new Permission(kind, new KeyRange(key, end));
   }
 
   private static Bytes bytes(@Nullable Bytes field) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.command;
 
+import io.cairn.internal.KvRequests;
+import io.cairn.internal.MessageWriter;
 import io.cairn.kernel.command.Command.AlarmCommand;
 import io.cairn.kernel.command.Command.ArchiveTimeline;
 import io.cairn.kernel.command.Command.Auth;
@@ -47,14 +49,6 @@ final class CommandBodies {
   private static final int INITIAL_USERS = 3004;
   private static final int REPLACE_PERMISSIONS = 3005;
   private static final int RAISE_REVISION = 3010;
-
-  private static final EnumNumbers<Alarm.Action> ACTIONS =
-      new EnumNumbers<>(
-          List.of(Alarm.Action.GET, Alarm.Action.ACTIVATE, Alarm.Action.DEACTIVATE),
-          Alarm.Action.UNKNOWN);
-  private static final EnumNumbers<Alarm.Kind> ALARMS =
-      new EnumNumbers<>(
-          List.of(Alarm.Kind.NONE, Alarm.Kind.NOSPACE, Alarm.Kind.CORRUPT), Alarm.Kind.UNKNOWN);
 
   private CommandBodies() {}
 
@@ -106,21 +100,21 @@ final class CommandBodies {
         out.number(3, checkpoint.newestGrant());
         out.number(2, checkpoint.decidedInTerm());
         for (LeaseCheckpoint.Remaining lease : checkpoint.leases().reversed()) {
-          int end = out.size();
+          long end = out.size();
           out.number(2, lease.ttlSeconds());
           out.number(1, lease.id());
           out.message(1, end);
         }
       }
       case AlarmCommand alarm -> {
-        out.number(3, ALARMS.number(alarm.alarm().kind()));
+        out.constant(3, alarm.alarm().kind());
         out.number(2, alarm.alarm().memberId());
-        out.number(1, ACTIONS.number(alarm.action()));
+        out.constant(1, alarm.action());
       }
       case MemberAttributes member -> {
         out.number(4, member.featureLevel());
         out.text(3, member.version());
-        int end = out.size();
+        long end = out.size();
         out.texts(2, member.clientUrls());
         out.text(1, member.name());
         out.message(2, end);
@@ -147,13 +141,10 @@ final class CommandBodies {
    */
   static Command<?> read(int field, WireCursor in) {
     return switch (field) {
-      case PUT -> new Put(OperationCodec.readPut(in));
-      case DELETE_RANGE -> new DeleteRange(OperationCodec.readDelete(in));
-      case TXN -> new Txn(OperationCodec.readTxn(in));
-      case COMPACTION -> {
-        long[] numbers = numbers(in, 2);
-        yield new Compaction(new CompactRequest(numbers[1], numbers[2] != 0));
-      }
+      case PUT -> new Put(KvRequests.put(in));
+      case DELETE_RANGE -> new DeleteRange(KvRequests.delete(in));
+      case TXN -> new Txn(KvRequests.txn(in, Integer.MAX_VALUE));
+      case COMPACTION -> new Compaction(KvRequests.compact(in));
       case LEASE_GRANT -> {
         long[] numbers = numbers(in, 2);
         yield new LeaseGrant(numbers[2], numbers[1]);
@@ -164,18 +155,14 @@ final class CommandBodies {
       }
       case LEASE_CHECKPOINT -> OlderForms.ofCheckpoint(readCheckpoint(in, false).leases());
       case CONDITIONAL_CHECKPOINT -> readCheckpoint(in, true);
-      case ARCHIVE_TIMELINE -> new ArchiveTimeline(numbers(in, 1)[1]);
+      case ARCHIVE_TIMELINE -> new ArchiveTimeline(in.lastVarint(0x08, 0));
       case PLUGIN_LOGIN -> new PluginLogin(AuthBodies.readLogin(in));
       case INITIAL_USERS -> new InitialUsers(AuthBodies.readAll(in));
       case REPLACE_PERMISSIONS -> AuthBodies.readReplacement(in);
-      case ALARM -> {
-        long[] numbers = numbers(in, 3);
-        yield new AlarmCommand(
-            ACTIONS.constant(numbers[1]), new Alarm(numbers[2], ALARMS.constant(numbers[3])));
-      }
+      case ALARM -> readAlarm(in);
       case MEMBER_ATTRIBUTES -> readAttributes(in);
-      case RAISE_REVISION -> new Command.RaiseRevision(numbers(in, 1)[1]);
-      case RAISE_LEVEL -> new RaiseLevel(in.toInt(numbers(in, 1)[1]));
+      case RAISE_REVISION -> new Command.RaiseRevision(in.lastVarint(0x08, 0));
+      case RAISE_LEVEL -> new RaiseLevel(in.toInt(in.lastVarint(0x08, 0)));
       case CLUSTER_VERSION -> {
         String version = "";
         while (in.hasMore()) {
@@ -195,7 +182,7 @@ final class CommandBodies {
           switch (tag) {
             case 0x08 -> enabled = in.bool();
             case 0x12 -> target = in.bytes().toUtf8();
-            default -> throw CommandCodec.unexpected(in, tag);
+            default -> in.skip(tag);
           }
         }
         yield new DowngradeInfo(enabled ? target : "");
@@ -226,6 +213,22 @@ final class CommandBodies {
     return numbers;
   }
 
+  private static AlarmCommand readAlarm(WireCursor in) {
+    Alarm.Action action = Alarm.Action.GET;
+    long member = 0;
+    Alarm.Kind kind = Alarm.Kind.NONE;
+    while (in.hasMore()) {
+      int tag = in.tag();
+      switch (tag) {
+        case 0x08 -> action = in.constant(Alarm.Action.values());
+        case 0x10 -> member = in.varint();
+        case 0x18 -> kind = in.constant(Alarm.Kind.values());
+        default -> in.skip(tag);
+      }
+    }
+    return new AlarmCommand(action, new Alarm(member, kind));
+  }
+
   private static LeaseCheckpoint readCheckpoint(WireCursor in, boolean conditional) {
     List<LeaseCheckpoint.Remaining> leases = new ArrayList<>();
     long term = 0;
@@ -234,12 +237,12 @@ final class CommandBodies {
       int tag = in.tag();
       switch (tag) {
         case 0x0a -> {
-          long[] numbers = numbers(new WireCursor(in.bytes()), 2);
+          long[] numbers = numbers(WireCursor.strict(in.bytes()), 2);
           leases.add(new LeaseCheckpoint.Remaining(numbers[1], numbers[2]));
         }
         case 0x10 -> term = in.varint();
         case 0x18 -> grant = in.varint();
-        default -> throw CommandCodec.unexpected(in, tag);
+        default -> in.skip(tag);
       }
     }
     if (conditional != (term != 0)) {
@@ -261,17 +264,17 @@ final class CommandBodies {
         case 0x1a -> version = in.bytes().toUtf8();
         case 0x20 -> level = in.toInt(in.varint());
         case 0x12 -> {
-          WireCursor attributes = new WireCursor(in.bytes());
+          WireCursor attributes = WireCursor.strict(in.bytes());
           while (attributes.hasMore()) {
             int inner = attributes.tag();
             switch (inner) {
               case 0x0a -> name = attributes.bytes().toUtf8();
               case 0x12 -> urls.add(attributes.bytes().toUtf8());
-              default -> throw CommandCodec.unexpected(attributes, inner);
+              default -> attributes.skip(inner);
             }
           }
         }
-        default -> throw CommandCodec.unexpected(in, tag);
+        default -> in.skip(tag);
       }
     }
     return new MemberAttributes(id, name, urls, version, level);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.command;
 
+import io.cairn.internal.MessageWriter;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.WireCursor;
@@ -39,7 +40,7 @@ public final class CommandCodec {
   /** Encodes an envelope. Returns null if the result would exceed {@code bytesMax} bytes. */
   public static @Nullable Bytes encode(
       long requestId, Identity identity, Command<?> command, int bytesMax) {
-    MessageWriter out = new MessageWriter();
+    MessageWriter out = MessageWriter.counting();
     write(out, requestId, identity, command);
     if (out.size() > bytesMax) {
       return null;
@@ -55,7 +56,7 @@ public final class CommandCodec {
     if (field < HEADER) {
       writeHeader(out, requestId, identity);
     }
-    int end = out.size();
+    long end = out.size();
     CommandBodies.write(out, command);
     out.message(field, end);
     if (field > HEADER) {
@@ -64,7 +65,7 @@ public final class CommandCodec {
   }
 
   private static void writeHeader(MessageWriter out, long requestId, Identity identity) {
-    int end = out.size();
+    long end = out.size();
     out.texts(4, identity.roles());
     out.number(3, identity.revision());
     out.text(2, identity.user());
@@ -79,26 +80,26 @@ public final class CommandCodec {
    *     does not know
    */
   public static Envelope decode(Bytes encoded) {
-    WireCursor in = new WireCursor(encoded);
+    WireCursor in = WireCursor.strict(encoded);
     @Nullable Command<?> command = null;
     long requestId = 0;
     Identity identity = Identity.ANONYMOUS;
     while (in.hasMore()) {
       int field = delimitedField(in);
-      WireCursor body = new WireCursor(in.bytes());
+      int outer = in.enter();
       if (field == HEADER) {
         requestId = 0;
         String user = "";
         long revision = 0;
         List<String> roles = new ArrayList<>();
-        while (body.hasMore()) {
-          int tag = body.tag();
+        while (in.hasMore()) {
+          int tag = in.tag();
           switch (tag) {
-            case 0x08 -> requestId = body.varint();
-            case 0x12 -> user = body.bytes().toUtf8();
-            case 0x18 -> revision = body.varint();
-            case 0x22 -> roles.add(body.bytes().toUtf8());
-            default -> throw unexpected(body, tag);
+            case 0x08 -> requestId = in.varint();
+            case 0x12 -> user = in.bytes().toUtf8();
+            case 0x18 -> revision = in.varint();
+            case 0x22 -> roles.add(in.bytes().toUtf8());
+            default -> in.skip(tag);
           }
         }
         identity =
@@ -108,8 +109,9 @@ public final class CommandCodec {
       } else if (command != null) {
         throw in.malformed("an envelope holds two commands");
       } else {
-        command = CommandBodies.read(field, body);
+        command = CommandBodies.read(field, in);
       }
+      in.leave(outer);
     }
     if (command == null) {
       throw in.malformed("an envelope holds no command");
@@ -119,11 +121,11 @@ public final class CommandCodec {
 
   /** Returns the ID of the lease that a payload revokes, or 0. No other command is decoded. */
   public static long revokedLease(Bytes encoded) {
-    for (WireCursor in = new WireCursor(encoded); in.hasMore(); ) {
+    for (WireCursor in = WireCursor.strict(encoded); in.hasMore(); ) {
       int field = delimitedField(in);
       Bytes body = in.bytes();
       if (field == CommandBodies.LEASE_REVOKE) {
-        return ((Command.LeaseRevoke) CommandBodies.read(field, new WireCursor(body))).id();
+        return ((Command.LeaseRevoke) CommandBodies.read(field, WireCursor.strict(body))).id();
       }
     }
     return 0;

@@ -1,23 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.apigrpc.wire;
+package io.cairn.internal;
 
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.CompactRequest;
 import io.cairn.spi.store.Compare;
 import io.cairn.spi.store.DeleteRequest;
 import io.cairn.spi.store.KeyRange;
+import io.cairn.spi.store.MalformedMessage;
 import io.cairn.spi.store.Operation;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.RangeRequest;
+import io.cairn.spi.store.RangeRequest.SortOrder;
+import io.cairn.spi.store.RangeRequest.SortTarget;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.TxnRequest;
+import io.cairn.spi.store.WireCursor;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes the requests of etcd's KV service directly into the store's requests.
+ * Decodes the requests of etcd's KV service directly into the store's requests. Clients send these
+ * messages, and the log holds them.
  *
  * <p>Each message has a class that collects its fields, because a field's value is not final until
  * the whole message has been read. A field may appear twice, in which case the last value wins. A
@@ -31,33 +36,39 @@ public final class KvRequests {
   /** The memory overhead of one comparison or operation in a transaction, including its result. */
   private static final int ELEMENT_BYTES = 192;
 
+  // The SPI declares constants in the order of etcd's numbers.
+  private static final SortOrder[] ORDERS = SortOrder.values();
+  private static final SortTarget[] SORT_TARGETS = SortTarget.values();
+  private static final Compare.Result[] RESULTS = Compare.Result.values();
+  private static final Compare.Target[] TARGETS = Compare.Target.values();
+
   private KvRequests() {}
 
   /** Reads a {@code RangeRequest}. */
-  public static RangeRequest range(Bytes message) {
+  public static RangeRequest range(WireCursor in) {
     RangeFields fields = new RangeFields();
-    fields.merge(new ProtoReader(message));
+    fields.merge(in);
     return fields.request();
   }
 
   /** Reads a {@code PutRequest}. */
-  public static PutRequest put(Bytes message) {
+  public static PutRequest put(WireCursor in) {
     PutFields fields = new PutFields();
-    fields.merge(new ProtoReader(message));
+    fields.merge(in);
     return fields.request();
   }
 
   /** Reads a {@code DeleteRangeRequest}. */
-  public static DeleteRequest delete(Bytes message) {
+  public static DeleteRequest delete(WireCursor in) {
     DeleteFields fields = new DeleteFields();
-    fields.merge(new ProtoReader(message));
+    fields.merge(in);
     return fields.request();
   }
 
   /** Reads a {@code TxnRequest} of at most {@code elementsMax} comparisons and operations. */
-  public static TxnRequest txn(Bytes message, int elementsMax) {
+  public static TxnRequest txn(WireCursor in, int elementsMax) {
     TxnFields fields = new TxnFields(new ElementLimit(elementsMax));
-    fields.merge(new ProtoReader(message));
+    fields.merge(in);
     return fields.request();
   }
 
@@ -79,13 +90,13 @@ public final class KvRequests {
   }
 
   /** Reads a {@code CompactionRequest}. */
-  public static CompactRequest compact(Bytes message) {
-    ProtoReader in = new ProtoReader(message);
+  public static CompactRequest compact(WireCursor in) {
     long revision = 0;
     boolean physical = false;
-    for (int tag = in.tag(); tag != 0; tag = in.tag()) {
+    while (in.hasMore()) {
+      int tag = in.tag();
       switch (tag) {
-        case 0x08 -> revision = in.int64();
+        case 0x08 -> revision = in.varint();
         case 0x10 -> physical = in.bool();
         default -> in.skip(tag);
       }
@@ -95,7 +106,7 @@ public final class KvRequests {
 
   /** Collects the fields of a transaction's operation. */
   private interface Fields {
-    void merge(ProtoReader in);
+    void merge(WireCursor in);
 
     Operation request();
   }
@@ -105,8 +116,8 @@ public final class KvRequests {
     private Bytes rangeEnd = Bytes.EMPTY;
     private long limit;
     private long revision;
-    private int order;
-    private int target;
+    private SortOrder order = SortOrder.NONE;
+    private SortTarget target = SortTarget.KEY;
     private boolean serializable;
     private boolean keysOnly;
     private boolean countOnly;
@@ -116,22 +127,23 @@ public final class KvRequests {
     private long maxCreateRevision;
 
     @Override
-    public void merge(ProtoReader in) {
-      for (int tag = in.tag(); tag != 0; tag = in.tag()) {
+    public void merge(WireCursor in) {
+      while (in.hasMore()) {
+        int tag = in.tag();
         switch (tag) {
           case 0x0a -> key = in.bytes();
           case 0x12 -> rangeEnd = in.bytes();
-          case 0x18 -> limit = in.int64();
-          case 0x20 -> revision = in.int64();
-          case 0x28 -> order = in.int32();
-          case 0x30 -> target = in.int32();
+          case 0x18 -> limit = in.varint();
+          case 0x20 -> revision = in.varint();
+          case 0x28 -> order = in.constant(ORDERS);
+          case 0x30 -> target = in.constant(SORT_TARGETS);
           case 0x38 -> serializable = in.bool();
           case 0x40 -> keysOnly = in.bool();
           case 0x48 -> countOnly = in.bool();
-          case 0x50 -> minModRevision = in.int64();
-          case 0x58 -> maxModRevision = in.int64();
-          case 0x60 -> minCreateRevision = in.int64();
-          case 0x68 -> maxCreateRevision = in.int64();
+          case 0x50 -> minModRevision = in.varint();
+          case 0x58 -> maxModRevision = in.varint();
+          case 0x60 -> minCreateRevision = in.varint();
+          case 0x68 -> maxCreateRevision = in.varint();
           default -> in.skip(tag);
         }
       }
@@ -143,20 +155,8 @@ public final class KvRequests {
           new KeyRange(key, rangeEnd),
           limit,
           revision,
-          switch (order) {
-            case 0 -> RangeRequest.SortOrder.NONE;
-            case 1 -> RangeRequest.SortOrder.ASCEND;
-            case 2 -> RangeRequest.SortOrder.DESCEND;
-            default -> RangeRequest.SortOrder.UNKNOWN;
-          },
-          switch (target) {
-            case 0 -> RangeRequest.SortTarget.KEY;
-            case 1 -> RangeRequest.SortTarget.VERSION;
-            case 2 -> RangeRequest.SortTarget.CREATE;
-            case 3 -> RangeRequest.SortTarget.MOD;
-            case 4 -> RangeRequest.SortTarget.VALUE;
-            default -> RangeRequest.SortTarget.UNKNOWN;
-          },
+          order,
+          target,
           serializable,
           keysOnly,
           countOnly,
@@ -176,12 +176,13 @@ public final class KvRequests {
     private boolean ignoreLease;
 
     @Override
-    public void merge(ProtoReader in) {
-      for (int tag = in.tag(); tag != 0; tag = in.tag()) {
+    public void merge(WireCursor in) {
+      while (in.hasMore()) {
+        int tag = in.tag();
         switch (tag) {
           case 0x0a -> key = in.bytes();
           case 0x12 -> value = in.bytes();
-          case 0x18 -> lease = in.int64();
+          case 0x18 -> lease = in.varint();
           case 0x20 -> prevKv = in.bool();
           case 0x28 -> ignoreValue = in.bool();
           case 0x30 -> ignoreLease = in.bool();
@@ -202,8 +203,9 @@ public final class KvRequests {
     private boolean prevKv;
 
     @Override
-    public void merge(ProtoReader in) {
-      for (int tag = in.tag(); tag != 0; tag = in.tag()) {
+    public void merge(WireCursor in) {
+      while (in.hasMore()) {
+        int tag = in.tag();
         switch (tag) {
           case 0x0a -> key = in.bytes();
           case 0x12 -> rangeEnd = in.bytes();
@@ -245,8 +247,9 @@ public final class KvRequests {
     }
 
     @Override
-    public void merge(ProtoReader in) {
-      for (int tag = in.tag(); tag != 0; tag = in.tag()) {
+    public void merge(WireCursor in) {
+      while (in.hasMore()) {
+        int tag = in.tag();
         switch (tag) {
           case 0x0a -> compares = with(compares, compare(in));
           case 0x12 -> success = with(success, operation(in, limit));
@@ -280,53 +283,38 @@ public final class KvRequests {
     }
   }
 
-  private static Compare compare(ProtoReader in) {
-    int result = 0;
-    int target = 0;
+  private static Compare compare(WireCursor in) {
+    Compare.Result result = Compare.Result.EQUAL;
+    Compare.Target target = Compare.Target.VERSION;
     Bytes key = Bytes.EMPTY;
     Bytes rangeEnd = Bytes.EMPTY;
     Compare.Operand operand = Compare.Operand.None.INSTANCE;
     int outer = in.enter();
-    for (int tag = in.tag(); tag != 0; tag = in.tag()) {
+    while (in.hasMore()) {
+      int tag = in.tag();
       switch (tag) {
-        case 0x08 -> result = in.int32();
-        case 0x10 -> target = in.int32();
+        case 0x08 -> result = in.constant(RESULTS);
+        case 0x10 -> target = in.constant(TARGETS);
         case 0x1a -> key = in.bytes();
-        case 0x20 -> operand = new Compare.Operand.Numeric(Compare.Target.VERSION, in.int64());
-        case 0x28 -> operand = new Compare.Operand.Numeric(Compare.Target.CREATE, in.int64());
-        case 0x30 -> operand = new Compare.Operand.Numeric(Compare.Target.MOD, in.int64());
+        case 0x20 -> operand = new Compare.Operand.Numeric(Compare.Target.VERSION, in.varint());
+        case 0x28 -> operand = new Compare.Operand.Numeric(Compare.Target.CREATE, in.varint());
+        case 0x30 -> operand = new Compare.Operand.Numeric(Compare.Target.MOD, in.varint());
         case 0x3a -> operand = new Compare.Operand.Value(in.bytes());
-        case 0x40 -> operand = new Compare.Operand.Numeric(Compare.Target.LEASE, in.int64());
+        case 0x40 -> operand = new Compare.Operand.Numeric(Compare.Target.LEASE, in.varint());
         case 0x202 -> rangeEnd = in.bytes(); // Field 64.
         default -> in.skip(tag);
       }
     }
     in.leave(outer);
-    return new Compare(
-        switch (result) {
-          case 0 -> Compare.Result.EQUAL;
-          case 1 -> Compare.Result.GREATER;
-          case 2 -> Compare.Result.LESS;
-          case 3 -> Compare.Result.NOT_EQUAL;
-          default -> Compare.Result.UNKNOWN;
-        },
-        switch (target) {
-          case 0 -> Compare.Target.VERSION;
-          case 1 -> Compare.Target.CREATE;
-          case 2 -> Compare.Target.MOD;
-          case 3 -> Compare.Target.VALUE;
-          case 4 -> Compare.Target.LEASE;
-          default -> Compare.Target.UNKNOWN;
-        },
-        new KeyRange(key, rangeEnd),
-        operand);
+    return new Compare(result, target, new KeyRange(key, rangeEnd), operand);
   }
 
-  private static Operation operation(ProtoReader in, ElementLimit limit) {
+  private static Operation operation(WireCursor in, ElementLimit limit) {
     int member = 0;
     @Nullable Fields fields = null;
     int outer = in.enter();
-    for (int tag = in.tag(); tag != 0; tag = in.tag()) {
+    while (in.hasMore()) {
+      int tag = in.tag();
       if (tag != 0x0a && tag != 0x12 && tag != 0x1a && tag != 0x22) {
         in.skip(tag);
         continue;
