@@ -196,19 +196,11 @@ public final class Contender {
 
   private RangeResult findPredecessor(long revision) {
     var newestOlder =
-        new RangeRequest(
-            obstacles.range(),
-            1,
-            0,
-            SortOrder.DESCEND,
-            SortTarget.CREATE,
-            false,
-            true,
-            false,
-            0,
-            0,
-            0,
-            revision - 1);
+        RangeRequest.of(obstacles.range())
+            .withLimit(1)
+            .withOrder(SortOrder.DESCEND, SortTarget.CREATE)
+            .withKeysOnly(true)
+            .withCreateRevisions(0, revision - 1);
     return session.read(() -> action, store -> session.range(newestOlder));
   }
 

@@ -2,7 +2,6 @@
 package io.cairn.client;
 
 import io.cairn.client.ChangeFeed.Batch;
-import io.cairn.internal.RangeRequests;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.RangeResult;
@@ -162,7 +161,7 @@ final class KeyMonitor implements AutoCloseable {
     isReading = true;
     var unused =
         session
-            .send(store -> session.range(RangeRequests.of(keys.range(), 1, 0)))
+            .send(store -> session.range(RangeRequest.of(keys.range()).withLimit(1)))
             .whenCompleteAsync(
                 (now, thrown) -> {
                   isReading = false;

@@ -49,21 +49,7 @@ record Namespace(Bytes prefix) {
   }
 
   RangeRequest qualify(RangeRequest read) {
-    return prefix.isEmpty()
-        ? read
-        : new RangeRequest(
-            qualify(read.range()),
-            read.limit(),
-            read.revision(),
-            read.order(),
-            read.target(),
-            read.serializable(),
-            read.keysOnly(),
-            read.countOnly(),
-            read.minModRevision(),
-            read.maxModRevision(),
-            read.minCreateRevision(),
-            read.maxCreateRevision());
+    return prefix.isEmpty() ? read : read.withRange(qualify(read.range()));
   }
 
   PutRequest qualify(PutRequest put) {

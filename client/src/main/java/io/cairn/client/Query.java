@@ -97,18 +97,10 @@ public final class Query {
 
   RangeRequest request(KeyRange range, long count) {
     SortOrder sorted = isDescending ? SortOrder.DESCEND : SortOrder.ASCEND;
-    return new RangeRequest(
-        range,
-        count == Long.MAX_VALUE ? 0 : count,
-        revision,
-        isPaged() ? SortOrder.NONE : sorted,
-        target,
-        false,
-        isKeysOnly,
-        false,
-        0,
-        0,
-        0,
-        0);
+    return RangeRequest.of(range)
+        .withLimit(count == Long.MAX_VALUE ? 0 : count)
+        .withRevision(revision)
+        .withOrder(isPaged() ? SortOrder.NONE : sorted, target)
+        .withKeysOnly(isKeysOnly);
   }
 }

@@ -4,8 +4,6 @@ package io.cairn.client;
 import io.cairn.client.remote.Backoff;
 import io.cairn.client.remote.Log;
 import io.cairn.client.remote.RemoteStore;
-import io.cairn.internal.RangeRequests;
-import io.cairn.internal.RangeRequests.Flag;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
@@ -208,7 +206,7 @@ final class Session {
   }
 
   RangeResult count(Keys keys, long revision) {
-    return read(keys, RangeRequests.of(keys.range(), 0, revision, Flag.COUNT_ONLY));
+    return read(keys, RangeRequest.countOf(keys.range()).withRevision(revision));
   }
 
   /** Reads the store's revision, with no more than the permission to read {@code keys}. */
@@ -224,19 +222,10 @@ final class Session {
   RangeResult writtenSince(Keys keys, long since) {
     return read(
         keys,
-        new RangeRequest(
-            keys.range(),
-            1,
-            0,
-            RangeRequest.SortOrder.NONE,
-            RangeRequest.SortTarget.KEY,
-            false,
-            true,
-            false,
-            since + 1,
-            0,
-            0,
-            0));
+        RangeRequest.of(keys.range())
+            .withLimit(1)
+            .withKeysOnly(true)
+            .withModRevisions(since + 1, 0));
   }
 
   /**

@@ -310,19 +310,10 @@ public final class HealthEndpoints {
 
   private static CompletionStage<@Nullable String> read(StoreService store, boolean serializable) {
     RangeRequest first =
-        new RangeRequest(
-            KeyRange.ALL,
-            1,
-            0,
-            RangeRequest.SortOrder.NONE,
-            RangeRequest.SortTarget.KEY,
-            serializable,
-            true,
-            false,
-            0,
-            0,
-            0,
-            0);
+        RangeRequest.of(KeyRange.ALL)
+            .withLimit(1)
+            .withSerializable(serializable)
+            .withKeysOnly(true);
     return store
         .kv()
         .range(Caller.LOCAL, first)

@@ -108,19 +108,10 @@ final class StoreHistory {
 
   private List<Entry> keysAt(long revision) {
     var request =
-        new RangeRequest(
-            KeyRange.ALL,
-            0,
-            revision,
-            RangeRequest.SortOrder.NONE,
-            RangeRequest.SortTarget.KEY,
-            true,
-            true,
-            false,
-            0,
-            0,
-            0,
-            0);
+        RangeRequest.of(KeyRange.ALL)
+            .withRevision(revision)
+            .withSerializable(true)
+            .withKeysOnly(true);
     return local
         .store()
         .kv()

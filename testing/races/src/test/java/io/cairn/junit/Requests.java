@@ -50,20 +50,7 @@ final class Requests {
    * Checks that a serializable read gives the key's state at a revision, unless it is compacted.
    */
   static void assertReadsHistory(StoreService store, long revision) {
-    var request =
-        new RangeRequest(
-            KeyRange.ALL,
-            0,
-            revision,
-            RangeRequest.SortOrder.NONE,
-            RangeRequest.SortTarget.KEY,
-            true,
-            false,
-            false,
-            0,
-            0,
-            0,
-            0);
+    var request = RangeRequest.of(KeyRange.ALL).withRevision(revision).withSerializable(true);
     unless(
         Reason.Compacted.class,
         () ->

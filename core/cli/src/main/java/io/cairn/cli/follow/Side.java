@@ -3,8 +3,6 @@ package io.cairn.cli.follow;
 
 import static io.cairn.spi.store.Caller.LOCAL;
 
-import io.cairn.internal.RangeRequests;
-import io.cairn.internal.RangeRequests.Flag;
 import io.cairn.operations.ToolException;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Alarm;
@@ -120,7 +118,7 @@ final class Side implements AutoCloseable {
 
   /** A read that fails once {@code revision} is compacted. */
   static RangeRequest readAt(long revision) {
-    return RangeRequests.of(ANY_KEY, 0, revision, Flag.COUNT_ONLY);
+    return RangeRequest.countOf(ANY_KEY).withRevision(revision);
   }
 
   long revision() throws InterruptedException {
@@ -132,11 +130,7 @@ final class Side implements AutoCloseable {
    * connection's queue.
    */
   void roundTrip() throws InterruptedException {
-    var _ =
-        await(
-            store()
-                .kv()
-                .range(LOCAL, RangeRequests.of(ANY_KEY, 0, 0, Flag.COUNT_ONLY, Flag.SERIALIZABLE)));
+    var _ = await(store().kv().range(LOCAL, RangeRequest.countOf(ANY_KEY).withSerializable(true)));
   }
 
   MaintenanceService.Status status() throws InterruptedException {
@@ -174,18 +168,21 @@ final class Side implements AutoCloseable {
   }
 
   long count(KeyRange keys, long revision) throws InterruptedException {
-    return await(store().kv().range(LOCAL, RangeRequests.of(keys, 0, revision, Flag.COUNT_ONLY)))
+    return await(store().kv().range(LOCAL, RangeRequest.countOf(keys).withRevision(revision)))
         .count();
   }
 
   RangeResult sample(long revision, int limit) throws InterruptedException {
-    return awaitScan(store().kv().range(LOCAL, RangeRequests.of(KeyRange.ALL, limit, revision)));
+    return awaitScan(
+        store()
+            .kv()
+            .range(LOCAL, RangeRequest.of(KeyRange.ALL).withLimit(limit).withRevision(revision)));
   }
 
   CompletionStage<Optional<KeyValue>> find(Bytes key, long revision) {
     return store()
         .kv()
-        .range(LOCAL, RangeRequests.of(KeyRange.single(key), 1, revision))
+        .range(LOCAL, RangeRequest.of(KeyRange.single(key)).withLimit(1).withRevision(revision))
         .thenApply(result -> result.kvs().stream().findFirst().map(KeyValueFormat::decode));
   }
 

@@ -4,8 +4,6 @@ package io.cairn.cli.kine;
 import static io.cairn.spi.store.Caller.LOCAL;
 
 import io.cairn.internal.JsonString;
-import io.cairn.internal.RangeRequests;
-import io.cairn.internal.RangeRequests.Flag;
 import io.cairn.operations.ProgressLine;
 import io.cairn.operations.ToolException;
 import io.cairn.spi.store.Bytes;
@@ -225,12 +223,13 @@ final class KineReader {
         kv.range(
             LOCAL,
             keysOnly
-                ? RangeRequests.of(keys, limit, revision, Flag.KEYS_ONLY)
-                : RangeRequests.of(keys, limit, revision)));
+                ? RangeRequest.of(keys).withLimit(limit).withRevision(revision).withKeysOnly(true)
+                : RangeRequest.of(keys).withLimit(limit).withRevision(revision)));
   }
 
   private RangeResult count(long revision) throws ToolException {
-    return await(kv.range(LOCAL, RangeRequests.of(KEYS, BATCH_KEYS, revision, Flag.COUNT_ONLY)));
+    return await(
+        kv.range(LOCAL, RangeRequest.countOf(KEYS).withLimit(BATCH_KEYS).withRevision(revision)));
   }
 
   private static RangeResult await(CompletionStage<RangeResult> response) throws ToolException {

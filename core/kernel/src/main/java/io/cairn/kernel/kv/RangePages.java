@@ -182,18 +182,10 @@ final class RangePages implements RangeStream {
    * be in key order and have no filters.
    */
   static RangeRequest rest(RangeRequest request, Bytes key, long limit) {
-    return new RangeRequest(
-        new KeyRange(key, request.range().end()),
-        limit,
-        0,
-        request.order(),
-        request.target(),
-        request.serializable(),
-        request.keysOnly(),
-        false,
-        0,
-        0,
-        0,
-        0);
+    return RangeRequest.of(new KeyRange(key, request.range().end()))
+        .withLimit(limit)
+        .withOrder(request.order(), request.target())
+        .withSerializable(request.serializable())
+        .withKeysOnly(request.keysOnly());
   }
 }

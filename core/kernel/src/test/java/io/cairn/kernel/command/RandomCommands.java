@@ -124,19 +124,16 @@ final class RandomCommands {
   private Operation operation(int depth) {
     return switch (random.nextInt(depth < 4 ? 5 : 4)) {
       case 0 ->
-          new RangeRequest(
-              range(),
-              number(),
-              number(),
-              pick(RangeRequest.SortOrder.values()),
-              pick(RangeRequest.SortTarget.values()),
-              random.nextBoolean(),
-              random.nextBoolean(),
-              random.nextBoolean(),
-              number(),
-              number(),
-              number(),
-              number());
+          RangeRequest.of(range())
+              .withLimit(number())
+              .withRevision(number())
+              .withOrder(
+                  pick(RangeRequest.SortOrder.values()), pick(RangeRequest.SortTarget.values()))
+              .withSerializable(random.nextBoolean())
+              .withKeysOnly(random.nextBoolean())
+              .withCountOnly(random.nextBoolean())
+              .withModRevisions(number(), number())
+              .withCreateRevisions(number(), number());
       case 1 -> put();
       case 2 -> delete();
       case 3 -> new Operation.Missing();

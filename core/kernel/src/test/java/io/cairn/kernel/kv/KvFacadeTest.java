@@ -162,19 +162,7 @@ final class KvFacadeTest {
   }
 
   private static RangeRequest at(long revision) {
-    return new RangeRequest(
-        KeyRange.single(Bytes.utf8("k")),
-        0,
-        revision,
-        RangeRequest.SortOrder.NONE,
-        RangeRequest.SortTarget.KEY,
-        false,
-        false,
-        false,
-        0,
-        0,
-        0,
-        0);
+    return RangeRequest.of(KeyRange.single(Bytes.utf8("k"))).withRevision(revision);
   }
 
   private RangeResult range(RangeRequest request) {

@@ -14,8 +14,6 @@ import io.cairn.spi.store.LongRangeResult;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.RangeAnswer;
 import io.cairn.spi.store.RangeRequest;
-import io.cairn.spi.store.RangeRequest.SortOrder;
-import io.cairn.spi.store.RangeRequest.SortTarget;
 import io.cairn.spi.store.RangeResult;
 import io.cairn.spi.store.Reason;
 import java.util.ArrayList;
@@ -114,9 +112,7 @@ final class LongRangeTest {
     for (int i = 0; i < 3000; i++) {
       put(i, 1);
     }
-    RangeRequest request =
-        new RangeRequest(
-            KeyRange.ALL, 0, 0, SortOrder.NONE, SortTarget.KEY, false, true, false, 0, 0, 0, 0);
+    RangeRequest request = RangeRequest.of(KeyRange.ALL).withKeysOnly(true);
 
     LongRangeResult answer = longAnswer(NarrowCall.withoutLine(0), request);
 
@@ -298,12 +294,10 @@ final class LongRangeTest {
   }
 
   private static RangeRequest limited(long limit) {
-    return new RangeRequest(
-        KeyRange.ALL, limit, 0, SortOrder.NONE, SortTarget.KEY, false, false, false, 0, 0, 0, 0);
+    return RangeRequest.of(KeyRange.ALL).withLimit(limit);
   }
 
   private static RangeRequest at(long revision) {
-    return new RangeRequest(
-        KeyRange.ALL, 0, revision, SortOrder.NONE, SortTarget.KEY, false, false, false, 0, 0, 0, 0);
+    return RangeRequest.of(KeyRange.ALL).withRevision(revision);
   }
 }

@@ -120,19 +120,11 @@ final class RangePagesTest {
       for (long limit : new long[] {0, 1, 12, 100}) {
         for (int only = 0; only < 3 && target != SortTarget.UNKNOWN; only++) {
           RangeRequest request =
-              new RangeRequest(
-                  KeyRange.ALL,
-                  limit,
-                  0,
-                  SortOrder.NONE,
-                  target,
-                  false,
-                  only == 1,
-                  only == 2,
-                  0,
-                  0,
-                  0,
-                  0);
+              RangeRequest.of(KeyRange.ALL)
+                  .withLimit(limit)
+                  .withOrder(SortOrder.NONE, target)
+                  .withKeysOnly(only == 1)
+                  .withCountOnly(only == 2);
 
           List<Part> parts = parts(stream(Caller.LOCAL, request));
 
@@ -239,7 +231,10 @@ final class RangePagesTest {
   }
 
   private static RangeRequest keysOnly(SortOrder order, SortTarget target, long limit) {
-    return new RangeRequest(KeyRange.ALL, limit, 0, order, target, false, true, false, 0, 0, 0, 0);
+    return RangeRequest.of(KeyRange.ALL)
+        .withLimit(limit)
+        .withOrder(order, target)
+        .withKeysOnly(true);
   }
 
   @Test
@@ -291,18 +286,6 @@ final class RangePagesTest {
   }
 
   private static RangeRequest all(long limit, long revision) {
-    return new RangeRequest(
-        KeyRange.ALL,
-        limit,
-        revision,
-        SortOrder.NONE,
-        SortTarget.KEY,
-        false,
-        false,
-        false,
-        0,
-        0,
-        0,
-        0);
+    return RangeRequest.of(KeyRange.ALL).withLimit(limit).withRevision(revision);
   }
 }

@@ -337,27 +337,14 @@ final class RefusalsTest {
   }
 
   private static RangeRequest at(long revision) {
-    return new RangeRequest(
-        KeyRange.single(K),
-        0,
-        revision,
-        SortOrder.NONE,
-        SortTarget.KEY,
-        false,
-        false,
-        false,
-        0,
-        0,
-        0,
-        0);
+    return RangeRequest.of(KeyRange.single(K)).withRevision(revision);
   }
 
   private static RangeRequest sorted(SortOrder order, SortTarget target) {
-    return new RangeRequest(KeyRange.ALL, 0, 0, order, target, false, false, false, 0, 0, 0, 0);
+    return RangeRequest.of(KeyRange.ALL).withOrder(order, target);
   }
 
   private static RangeRequest filtered() {
-    return new RangeRequest(
-        KeyRange.ALL, 0, 0, SortOrder.NONE, SortTarget.KEY, false, false, false, 1, 0, 0, 0);
+    return RangeRequest.of(KeyRange.ALL).withModRevisions(1, 0);
   }
 }

@@ -84,20 +84,7 @@ final class WritingTxnAnswerTest {
         world.done(world.kernel().kv().put(Caller.LOCAL, put("key-" + i, "")));
       }
       NarrowCall call = new NarrowCall(70_000);
-      RangeRequest keysOnly =
-          new RangeRequest(
-              KeyRange.ALL,
-              0,
-              0,
-              RangeRequest.SortOrder.NONE,
-              RangeRequest.SortTarget.KEY,
-              false,
-              true,
-              false,
-              0,
-              0,
-              0,
-              0);
+      RangeRequest keysOnly = RangeRequest.of(KeyRange.ALL).withKeysOnly(true);
 
       Reason reason =
           world.refused(world.kernel().kv().txn(call.caller(), txn(put("k", "v"), keysOnly)));

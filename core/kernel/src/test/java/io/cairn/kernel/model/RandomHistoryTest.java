@@ -172,20 +172,7 @@ final class RandomHistoryTest {
   private static void compareAll(KernelWorld world, KeySpaceModel model) {
     assertThat(world.kernel().published().state().revision()).isEqualTo(model.revision);
     for (long at = Math.max(1, model.compactRevision); at <= model.revision; at++) {
-      RangeRequest all =
-          new RangeRequest(
-              KeyRange.ALL,
-              0,
-              at,
-              RangeRequest.SortOrder.NONE,
-              RangeRequest.SortTarget.KEY,
-              false,
-              false,
-              false,
-              0,
-              0,
-              0,
-              0);
+      RangeRequest all = RangeRequest.of(KeyRange.ALL).withRevision(at);
       RangeResult expected = (RangeResult) model.range(all);
       assertThat(world.done(world.kernel().kv().range(Caller.LOCAL, all))).isEqualTo(expected);
       assertThat(stream(world, all)).as("streamed").isEqualTo(expected);

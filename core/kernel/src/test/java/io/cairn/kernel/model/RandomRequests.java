@@ -81,19 +81,15 @@ final class RandomRequests {
   }
 
   RangeRequest range(long revision) {
-    return new RangeRequest(
-        range(),
-        oneIn(2) ? 0 : below(6) - 1,
-        oneIn(3) ? 0 : below((int) revision + 2) - 1,
-        ORDERS[below(3)],
-        TARGETS[below(5)],
-        oneIn(2),
-        oneIn(3),
-        oneIn(6),
-        filter(revision),
-        filter(revision),
-        filter(revision),
-        filter(revision));
+    return RangeRequest.of(range())
+        .withLimit(oneIn(2) ? 0 : below(6) - 1)
+        .withRevision(oneIn(3) ? 0 : below((int) revision + 2) - 1)
+        .withOrder(ORDERS[below(3)], TARGETS[below(5)])
+        .withSerializable(oneIn(2))
+        .withKeysOnly(oneIn(3))
+        .withCountOnly(oneIn(6))
+        .withModRevisions(filter(revision), filter(revision))
+        .withCreateRevisions(filter(revision), filter(revision));
   }
 
   private long filter(long revision) {

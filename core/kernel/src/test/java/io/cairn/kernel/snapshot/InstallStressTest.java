@@ -152,18 +152,6 @@ final class InstallStressTest {
   }
 
   private static RangeRequest range(long revision) {
-    return new RangeRequest(
-        KeyRange.ALL,
-        0,
-        revision,
-        RangeRequest.SortOrder.NONE,
-        RangeRequest.SortTarget.KEY,
-        true,
-        false,
-        false,
-        0,
-        0,
-        0,
-        0);
+    return RangeRequest.of(KeyRange.ALL).withRevision(revision).withSerializable(true);
   }
 }

@@ -284,19 +284,7 @@ final class InstallTest {
   }
 
   private static RangeRequest serializable(RangeRequest request) {
-    return new RangeRequest(
-        request.range(),
-        request.limit(),
-        request.revision(),
-        request.order(),
-        request.target(),
-        true,
-        request.keysOnly(),
-        request.countOnly(),
-        request.minModRevision(),
-        request.maxModRevision(),
-        request.minCreateRevision(),
-        request.maxCreateRevision());
+    return request.withSerializable(true);
   }
 
   private static List<KeyValue> decoded(RangeStream.Part part) {

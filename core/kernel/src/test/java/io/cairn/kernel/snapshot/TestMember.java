@@ -227,19 +227,7 @@ public final class TestMember implements AutoCloseable {
   /** Every key-value at {@code revision}, by a serializable read. */
   public List<KeyValue> content(long revision) {
     RangeRequest range =
-        new RangeRequest(
-            KeyRange.ALL,
-            0,
-            revision,
-            RangeRequest.SortOrder.NONE,
-            RangeRequest.SortTarget.KEY,
-            true,
-            false,
-            false,
-            0,
-            0,
-            0,
-            0);
+        RangeRequest.of(KeyRange.ALL).withRevision(revision).withSerializable(true);
     return done(kernel.kv().range(Caller.LOCAL, range)).kvs().stream()
         .map(KeyValueFormat::decode)
         .toList();

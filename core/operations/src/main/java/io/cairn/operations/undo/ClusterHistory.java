@@ -2,13 +2,12 @@
 package io.cairn.operations.undo;
 
 import io.cairn.archive.replay.HistoryVisitor;
-import io.cairn.internal.RangeRequests;
-import io.cairn.internal.RangeRequests.Flag;
 import io.cairn.operations.Responses;
 import io.cairn.operations.ToolException;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValue;
+import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.ResponseHeader;
 import io.cairn.spi.store.StoreService;
@@ -79,8 +78,8 @@ public interface ClusterHistory extends History {
 
   private ResponseHeader probe(long revision) throws ToolException {
     var count =
-        RangeRequests.of(
-            KeyRange.single(KeyRange.prefix(keys().prefix()).key()), 0, revision, Flag.COUNT_ONLY);
+        RangeRequest.countOf(KeyRange.single(KeyRange.prefix(keys().prefix()).key()))
+            .withRevision(revision);
     return Responses.await(store().kv().range(caller(), count)).header();
   }
 }

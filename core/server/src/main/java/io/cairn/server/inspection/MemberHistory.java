@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.server.inspection;
 
-import io.cairn.internal.RangeRequests;
 import io.cairn.kernel.inspection.RevisionClock;
 import io.cairn.operations.Responses;
 import io.cairn.operations.ToolException;
@@ -14,6 +13,7 @@ import io.cairn.spi.store.EventFormat;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValue;
 import io.cairn.spi.store.KeyValueFormat;
+import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.RangeResult;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.Refusal;
@@ -68,7 +68,7 @@ record MemberHistory(
   public long list(long revision, Consumer<KeyValue> action) throws ToolException {
     long at = revision == 0 ? header().revision() : revision;
     for (KeyRange rest = KeyRange.prefix(keys.prefix()); ; ) {
-      var request = RangeRequests.of(rest, PAGE_KEYS, at);
+      var request = RangeRequest.of(rest).withLimit(PAGE_KEYS).withRevision(at);
       RangeResult page = Responses.await(store.kv().range(caller, request));
       page.kvs().stream().map(allowance::take).forEach(action);
       if (!page.more()) {

@@ -63,8 +63,11 @@ final class Contenders {
 
   private static RangeRequest byCreation(
       KeyRange keys, SortOrder order, boolean keysOnly, long createdUpTo) {
-    return new RangeRequest(
-        keys, 1, 0, order, SortTarget.CREATE, false, keysOnly, false, 0, 0, 0, createdUpTo);
+    return RangeRequest.of(keys)
+        .withLimit(1)
+        .withOrder(order, SortTarget.CREATE)
+        .withKeysOnly(keysOnly)
+        .withCreateRevisions(0, createdUpTo);
   }
 
   /** Runs a {@link Contender}. The lease identifies it; 0 stands for a new one. */
@@ -84,19 +87,7 @@ final class Contenders {
   }
 
   static RangeRequest withoutValue(Bytes key, boolean serializable) {
-    return new RangeRequest(
-        KeyRange.single(key),
-        0,
-        0,
-        SortOrder.NONE,
-        SortTarget.KEY,
-        serializable,
-        true,
-        false,
-        0,
-        0,
-        0,
-        0);
+    return RangeRequest.of(KeyRange.single(key)).withSerializable(serializable).withKeysOnly(true);
   }
 
   static long modRevision(RangeResult found) {

@@ -185,19 +185,17 @@ public final class CallText {
     long maxMod = words.numberOption("max-mod");
     long minCreate = words.numberOption("min-create");
     long maxCreate = words.numberOption("max-create");
-    return new RangeRequest(
-        range,
-        limit,
-        revision,
-        SortOrder.valueOf(parts[0].toUpperCase(Locale.ROOT)),
-        SortTarget.valueOf(parts[1].toUpperCase(Locale.ROOT)),
-        words.take("serializable"),
-        words.take("keys"),
-        words.take("count"),
-        minMod,
-        maxMod,
-        minCreate,
-        maxCreate);
+    return RangeRequest.of(range)
+        .withLimit(limit)
+        .withRevision(revision)
+        .withOrder(
+            SortOrder.valueOf(parts[0].toUpperCase(Locale.ROOT)),
+            SortTarget.valueOf(parts[1].toUpperCase(Locale.ROOT)))
+        .withSerializable(words.take("serializable"))
+        .withKeysOnly(words.take("keys"))
+        .withCountOnly(words.take("count"))
+        .withModRevisions(minMod, maxMod)
+        .withCreateRevisions(minCreate, maxCreate);
   }
 
   private static TxnRequest txn(Words words) {

@@ -172,19 +172,15 @@ public final class RandomCalls {
                   SortTarget.VALUE
                 }
                 [rng.below(5)];
-    return new RangeRequest(
-        keyRange(),
-        plain ? 0 : rng.below(oneIn(4) ? 100 : 5),
-        revision,
-        order,
-        target,
-        !inTxn && oneIn(5),
-        !plain && oneIn(4),
-        !plain && oneIn(4),
-        filter(plain, newestRevision),
-        filter(plain, newestRevision),
-        filter(plain, newestRevision),
-        filter(plain, newestRevision));
+    return RangeRequest.of(keyRange())
+        .withLimit(plain ? 0 : rng.below(oneIn(4) ? 100 : 5))
+        .withRevision(revision)
+        .withOrder(order, target)
+        .withSerializable(!inTxn && oneIn(5))
+        .withKeysOnly(!plain && oneIn(4))
+        .withCountOnly(!plain && oneIn(4))
+        .withModRevisions(filter(plain, newestRevision), filter(plain, newestRevision))
+        .withCreateRevisions(filter(plain, newestRevision), filter(plain, newestRevision));
   }
 
   private long filter(boolean plain, long newestRevision) {
@@ -263,8 +259,7 @@ public final class RandomCalls {
         write instanceof DeleteRequest delete && oneIn(2)
             ? delete.range()
             : KeyRange.prefix(Bytes.utf8("k"));
-    return new RangeRequest(
-        keys, 0, revision, SortOrder.NONE, SortTarget.KEY, false, true, oneIn(4), 0, 0, 0, 0);
+    return RangeRequest.of(keys).withRevision(revision).withKeysOnly(true).withCountOnly(oneIn(4));
   }
 
   private static boolean hits(Operation write, Operation other) {
