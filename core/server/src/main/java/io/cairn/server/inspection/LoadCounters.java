@@ -63,7 +63,7 @@ final class LoadCounters {
     int hostLength = hostLength(served.address());
     long client =
         hash(hash(seed, served.user(), 0, served.user().length()), served.address(), 0, hostLength);
-    Bytes key = request.range().key();
+    Bytes key = request.key();
     int prefixLength = request.prefixLength();
     long prefix = hash(seed, key, 0, prefixLength);
     stripes
@@ -201,9 +201,7 @@ final class LoadCounters {
               .map(each -> each.row(each.user(), each.address(), each.prefix()))
               .toList(),
           prefixes.drain().stream().map(each -> each.row("", "", each.prefix())).toList(),
-          keys.drain().stream()
-              .map(each -> each.row("", "", each.request().range().key()))
-              .toList());
+          keys.drain().stream().map(each -> each.row("", "", each.request().key())).toList());
     }
   }
 }

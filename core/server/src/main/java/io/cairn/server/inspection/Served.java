@@ -15,7 +15,7 @@ record Served(Summary request, String user, String address, Load.Cost cost) {
   }
 
   Bytes prefix() {
-    return request.range().key().slice(0, request.prefixLength());
+    return request.key().slice(0, request.prefixLength());
   }
 
   Load.Row row(String rowUser, String rowAddress, Bytes key) {

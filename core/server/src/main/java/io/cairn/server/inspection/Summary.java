@@ -25,11 +25,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * What is remembered of a request. It shares no memory with the request, which may be large.
  *
- * @param range the keys, truncated; empty if the request names none
+ * @param key the first key, truncated; empty if the request names none
+ * @param end the range end, truncated
  * @param operations 0 for a further part of a response
  * @param bytes the size of the request's keys and values
  */
-record Summary(Kind kind, KeyRange range, int operations, long bytes) {
+record Summary(Kind kind, Bytes key, Bytes end, int operations, long bytes) {
   static final int KEY_BYTES_MAX = 256;
 
   private static final KeyRange NO_KEYS = KeyRange.single(Bytes.EMPTY);
@@ -37,8 +38,8 @@ record Summary(Kind kind, KeyRange range, int operations, long bytes) {
   /** Two levels tell the resources of Kubernetes apart, as in {@code /registry/pods/}. */
   private static final int LEVELS = 2;
 
-  Summary {
-    range = new KeyRange(copy(range.key()), copy(range.end()));
+  Summary(Kind kind, KeyRange range, int operations, long bytes) {
+    this(kind, copy(range.key()), copy(range.end()), operations, bytes);
   }
 
   /** Summarizes a call; null if it is not counted. */
@@ -83,9 +84,13 @@ record Summary(Kind kind, KeyRange range, int operations, long bytes) {
     return new Summary(kind, rangeOf(operation), count, bytesOf(operation));
   }
 
+  KeyRange range() {
+    return new KeyRange(key, end);
+  }
+
   /** The length of the prefix under which the request is counted. */
   int prefixLength() {
-    Bytes key = range.key();
+    KeyRange range = range();
     // The later pages of a list begin at any key, so only the part that the end shares counts.
     int shared = range.isSingle() ? key.length() : Math.min(key.length(), range.end().length());
     int length = range.isOpenEnded() ? 0 : shared;
