@@ -208,8 +208,7 @@ final class Peer {
       rival = caller;
       pongsSinceRival = 0;
     }
-    // The first pong may have been sent before the caller started.
-    return pongsSinceRival < 2
+    return hasRival()
         ? new Rejection(
             Refusal.OTHER_MEMBER,
             "an earlier process of member %x is still connected".formatted(id))
@@ -269,6 +268,12 @@ final class Peer {
   /** Whether the member has ever asked this one to call back. */
   boolean needsCallBack() {
     return !callBacks.isEmpty();
+  }
+
+  /** Whether a later start of the member waits to learn if this process still responds. */
+  boolean hasRival() {
+    // The first pong may have been sent before the caller started.
+    return rival != null && pongsSinceRival < 2;
   }
 
   /** Called when the member has responded to a ping. */

@@ -44,6 +44,12 @@ final class Pinger {
   /** The number of ticks since data last arrived from the member on any stream. */
   private int unheardTicks;
 
+  /**
+   * Whether the last ping had its response within a tick. The next tick then needs no ping, if the
+   * member is heard on another stream too. Pings are a third of the messages of an idle cluster.
+   */
+  private boolean maySkip;
+
   /** Starts to ping {@code peer} on {@code call}. */
   Pinger(PeerEnvironment environment, Peer peer, OutgoingCall call) {
     this.environment = environment;
@@ -58,6 +64,7 @@ final class Pinger {
     if (peer.isSilentAfterPong()) {
       call.send(List.of(Frame.SILENT));
     }
+    maySkip = pingTicks == 0;
     pingTicks = -1;
     peer.metrics().roundTrips.record(environment.time().nanos() - pingNanos);
   }
@@ -83,7 +90,10 @@ final class Pinger {
       return;
     }
     unheardTicks = peer.takeHeard() ? 0 : unheardTicks + 1;
-    if (pingTicks < 0) {
+    if (maySkip && unheardTicks == 0 && !peer.hasRival()) {
+      maySkip = false;
+    } else if (pingTicks < 0) {
+      maySkip = false;
       call.send(List.of(Frame.PING));
       pingTicks = 0;
       pingNanos = environment.time().nanos();
