@@ -79,9 +79,6 @@ public final class Threads implements Scheduler, TimeSource {
 
   Threads(Set<String> usedLanes) {
     this.usedLanes = usedLanes;
-    // This stops only the unused timer. Its steps depend on identity hashes in a registry of the
-    // JDK, so beside another thread they would make the schedules of a seed vary.
-    lanes.close();
   }
 
   void run(Consumer<Threads> scenario) {
