@@ -19,7 +19,7 @@ final class RocksDbDirectory {
   private RocksDbDirectory() {}
 
   /**
-   * Throws if the directory has an unknown table (S12). Also throws if the directory has data files
+   * Throws if the directory has a damaged {@link Manifest} or an unknown table (S12). Also throws if the directory has data files
    * but no {@code CURRENT} file, because RocksDB would then create an empty database.
    */
   static void check(Path directory, NativeDirectoryName name, List<Table> tables) {
@@ -37,6 +37,7 @@ final class RocksDbDirectory {
       return;
     }
     try (Options options = new Options()) {
+      Manifest.verify(directory);
       for (byte[] stored : RocksDB.listColumnFamilies(options, name.text())) {
         String family = new String(stored, UTF_8);
         boolean known =
@@ -53,6 +54,8 @@ final class RocksDbDirectory {
       }
     } catch (RocksDBException e) {
       throw RocksDbFailures.of("list the tables", directory, e);
+    } catch (IOException e) {
+      throw new StorageException.Failed("cannot read the manifest in '" + directory + "'", e);
     }
   }
 }

@@ -30,7 +30,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.TestReporter;
 
@@ -145,29 +144,19 @@ final class DamageProbe {
 
   /**
    * Damages this many bytes around an early key, one at a time, where an engine keeps lengths and
-   * types. A log must not take such a record for its torn end.
+   * types. A log or a list of files must not take such a record for its torn end.
    */
   void examineFraming(int bytes) throws IOException {
     write(List.of());
     for (int i = 0; i < bytes; i++) {
       int offset = i % 2 == 0 ? -1 - i / 2 : KEY_BYTES + i / 2;
-      try {
-        damageNextToKey(offset, _ -> true);
-      } catch (BrokenRule _) {
-        // S6 covers entries. Other files may also have the key, such as RocksDB's list of files.
-        damageNextToKey(offset, content -> find(noise(VALUE_BYTES, 1), content) >= 0);
-        Remark.CAVEAT.publish(reporter, "the engine does not detect all damage to its metadata");
+      Path copy = Scratch.copy(directory, directory.resolveSibling("framing" + i));
+      DamageProbe trial = new DamageProbe(backend, copy, reporter);
+      if (trial.damage(key(1), (file, at) -> flip(file, at - KEY_BYTES / 2 + offset, 0x80))) {
+        var _ =
+            trial.reopenAndRead(
+                Read.SCAN, "after damage %d bytes from the start of a key".formatted(offset));
       }
-    }
-  }
-
-  private void damageNextToKey(int offset, Predicate<byte[]> files) throws IOException {
-    Path copy = Files.createTempDirectory(directory.toAbsolutePath().getParent(), "framing");
-    DamageProbe trial = new DamageProbe(backend, Scratch.copy(directory, copy), reporter);
-    if (trial.damage(key(1), files, (file, at) -> flip(file, at - KEY_BYTES / 2 + offset, 0x80))) {
-      var _ =
-          trial.reopenAndRead(
-              Read.SCAN, "after damage %d bytes from the start of a key".formatted(offset));
     }
   }
 
@@ -243,7 +232,6 @@ final class DamageProbe {
     boolean damaged =
         damage(
             harm == Harm.KEY_BIT_FLIPS ? key(harm.commit) : noise(VALUE_BYTES, harm.commit),
-            _ -> true,
             switch (harm) {
               case EARLY_BIT_FLIPS, KEY_BIT_FLIPS, LATE_BIT_FLIPS ->
                   (file, at) -> flip(file, at, 1);
@@ -256,14 +244,13 @@ final class DamageProbe {
     return damaged;
   }
 
-  /** Changes those of these files that hold {@code target}, in place, as they may be mapped. */
-  private boolean damage(Bytes target, Predicate<byte[]> files, Change change) throws IOException {
+  /** Changes each file that holds {@code target} in place, as it may be mapped. */
+  private boolean damage(Bytes target, Change change) throws IOException {
     boolean damaged = false;
     for (Path path : Scratch.fileSizes(directory).keySet()) {
       try {
-        byte[] content = Files.readAllBytes(path);
-        int at = find(target, content);
-        if (at >= 0 && files.test(content)) {
+        int at = find(target, Files.readAllBytes(path));
+        if (at >= 0) {
           try (FileChannel file = FileChannel.open(path, READ, WRITE)) {
             change.apply(file, at);
           }
