@@ -484,6 +484,11 @@ abstract class StorageContentRules extends StorageSuite {
     }
 
     @Test
+    void longValuesAreKeptAsShortOnesAre() {
+      new LengthProbe(backend(), directory()).examine();
+    }
+
+    @Test
     void valuesOfAllLengthsComeBack() {
       StorageEngine engine = open();
       List<Bytes> values = new ArrayList<>();
@@ -508,9 +513,10 @@ abstract class StorageContentRules extends StorageSuite {
       try (StorageView view = engine.view();
           Cursor cursor = view.scan(ASCENDING, Bytes.EMPTY, Bytes.EMPTY)) {
         for (int i = 0; i < values.size(); i++) {
-          assertThat(cursor.next()).isTrue();
-          assertThat(cursor.value().equals(values.get(i))).isTrue();
-          assertThat(values.get(i).equals(get(view, ASCENDING, numbered(i + 1)))).isTrue();
+          String what = "the value of %d bytes".formatted(values.get(i).length());
+          assertThat(cursor.next()).as("a cursor finds " + what).isTrue();
+          assertThat(cursor.value()).as(what + ", from a cursor").isEqualTo(values.get(i));
+          assertThat(get(view, ASCENDING, numbered(i + 1))).as(what).isEqualTo(values.get(i));
         }
       }
     }
@@ -557,7 +563,7 @@ abstract class StorageContentRules extends StorageSuite {
       commit(engine, put(ANY, "a", "3"), put(ANY, "b", "4"));
       close(engine);
 
-      assertThat(read.stream().map(Bytes::toUtf8)).containsExactly("a", "1", "b", "2", "1", "2");
+      assertThat(read.stream().map(Bytes::toString)).containsExactly("a", "1", "b", "2", "1", "2");
     }
 
     @Test
@@ -583,7 +589,7 @@ abstract class StorageContentRules extends StorageSuite {
 
       List<String> found = new ArrayList<>();
       try (StorageView view = engine.view()) {
-        view.get(ASCENDING, keys, (position, value) -> found.add(position + "=" + value.toUtf8()));
+        view.get(ASCENDING, keys, (position, value) -> found.add(position + "=" + value));
         view.get(
             ASCENDING, List.of(), (position, value) -> found.add("callback for an empty key list"));
       }

@@ -36,6 +36,8 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -104,6 +106,14 @@ abstract class StorageResourceRules extends StorageContentRules {
   @TestsRule(StorageRules.S10)
   @DisplayName("S10 freed space is reused, and reclaiming does not block other work")
   class Space {
+    /** These tests need long values, so an engine that cuts them would seem to misuse space. */
+    @RegisterExtension
+    final TestExecutionExceptionHandler lengthsFirst =
+        (_, thrown) -> {
+          new LengthProbe(backend(), subdirectory("lengths")).examine();
+          throw thrown;
+        };
+
     @ParameterizedTest
     @EnumSource
     @Timeout(value = 30, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)

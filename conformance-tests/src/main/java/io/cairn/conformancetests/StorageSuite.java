@@ -219,12 +219,12 @@ abstract class StorageSuite {
     return drain(view.scan(table, Bytes.EMPTY, Bytes.EMPTY));
   }
 
-  /** Returns all entries of a cursor as strings, in cursor order, and closes the cursor. */
+  /** Returns the entries of a cursor in its order, with binary bytes escaped, and closes it. */
   static Map<String, String> drain(Cursor cursor) {
     Map<String, String> entries = new LinkedHashMap<>();
     try (cursor) {
       while (cursor.next()) {
-        entries.put(cursor.key().toUtf8(), cursor.value().toUtf8());
+        entries.put(cursor.key().toString(), cursor.value().toString());
       }
     }
     return entries;
