@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  * <p>SQLite reuses the log from its beginning only after a checkpoint has reached the end of the
  * log and no view needs the log. The next commit then restarts the log. Under constant commits, a
  * concurrent checkpoint may never reach the end. So when the log has become long, the writer runs a
- * checkpoint itself, without concurrent commits; most of the log is in the file by then. After
- * that, the log keeps growing only if an older view is still open.
+ * checkpoint itself, without concurrent commits; most of the log is in the file by then. It
+ * waits for the open views, and longer each time if views end but overlap. The log therefore keeps
+ * growing only beside a view that lasts for seconds.
  */
 final class Checkpoints implements AutoCloseable {
   /**
@@ -34,7 +35,7 @@ final class Checkpoints implements AutoCloseable {
    */
   private static final long BETWEEN_ATTEMPTS_BYTES = 16 << 20;
 
-  /** How long the writer's checkpoint waits for open views to be closed. */
+  /** How long the writer's checkpoint at first waits for open views to be closed. */
   private static final int VIEW_MILLIS_MAX = 100;
 
   /**
@@ -43,6 +44,9 @@ final class Checkpoints implements AutoCloseable {
    * view, so only the next checkpoint sees that the slot is up to date.
    */
   private static final int ROUNDS = 5;
+
+  /** Overlapping views get up to 3.2 seconds, because two generations of them must end. */
+  private static final int ROUNDS_MAX = 32 * ROUNDS;
 
   private static final String COPYING = "copy the log into the file";
 
@@ -61,6 +65,12 @@ final class Checkpoints implements AutoCloseable {
    * field.
    */
   private long nextAttemptBytes = LOG_BYTES_MAX;
+
+  /** The pages that were copied before the writer's last checkpoint. Only the writer uses this. */
+  private long copiedPages;
+
+  /** The wait for views that end. Only the writer uses this. */
+  private int patientRounds = ROUNDS;
 
   /**
    * The failure that ends all writing. The thread whose checkpoint failed sets this field, and the
@@ -98,13 +108,26 @@ final class Checkpoints implements AutoCloseable {
     long bytes = log[1] * SqliteFile.PAGE_BYTES;
     if (bytes <= LOG_BYTES_MAX) {
       nextAttemptBytes = LOG_BYTES_MAX; // SQLite may have restarted the log.
+      copiedPages = 0;
     }
     if (bytes > nextAttemptBytes) {
-      run("RESTART", ROUNDS);
+      restart(log[2]);
       nextAttemptBytes = bytes + BETWEEN_ATTEMPTS_BYTES;
     } else if ((log[1] - log[2]) * SqliteFile.PAGE_BYTES > EAGER_BYTES) {
       begin();
     }
+  }
+
+  private void restart(long copied) throws SQLException {
+    if (copied == copiedPages) {
+      // The oldest view is still the same, as during a backup. A longer wait would gain nothing.
+      run("RESTART", ROUNDS);
+    } else {
+      boolean isDone = run("RESTART", patientRounds);
+      patientRounds =
+          Math.clamp(isDone ? patientRounds / 2 : patientRounds * 2L, ROUNDS, ROUNDS_MAX);
+    }
+    copiedPages = copied;
   }
 
   /** Asks the background thread to run a checkpoint. */
@@ -127,15 +150,17 @@ final class Checkpoints implements AutoCloseable {
     run("PASSIVE", 1);
   }
 
-  private void run(String mode, int rounds) throws SQLException {
+  /** Returns false if views have blocked every round. */
+  private boolean run(String mode, int rounds) throws SQLException {
     running.lock();
     try {
       for (int round = 0; round < rounds && !closed; round++) {
         boolean blocked = session.numbers("PRAGMA wal_checkpoint(" + mode + ")", 1)[0] != 0;
         if (!blocked) {
-          return;
+          return true;
         }
       }
+      return false;
     } catch (SQLException e) {
       // A failed sync may have dropped pages of the log, and a later barrier would not write them
       // again.

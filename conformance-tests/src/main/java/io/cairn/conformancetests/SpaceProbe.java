@@ -10,6 +10,7 @@ import io.cairn.conformancetests.internal.Scratch;
 import io.cairn.conformancetests.report.BrokenRule;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.storage.Table;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,10 +39,13 @@ final class SpaceProbe {
   private static final int SHARE = 8;
   private static final Duration BETWEEN_LOOKS = Duration.ofMillis(200);
 
+  /** A read ends by itself, so an engine may wait for it. */
+  private static final long READ_MILLIS = 300;
+
   /** The ways in which entries become garbage. */
   enum Turnover {
     RANGE_DELETIONS,
-    DELETIONS,
+    DELETIONS_BESIDE_OVERLAPPING_VIEWS,
     OVERWRITES
   }
 
@@ -70,6 +74,7 @@ final class SpaceProbe {
   private Size peak = Size.NONE;
   private long written;
   private int rounds;
+  private Runnable endRead = () -> {};
 
   SpaceProbe(StorageEngine engine, Path directory, Turnover turnover) {
     this.engine = engine;
@@ -79,8 +84,13 @@ final class SpaceProbe {
 
   /** Returns a description of the load that the engine needed to pass. */
   String requireThatSizeLevelsOff() {
-    boolean levelsOff =
-        becomesSmallBefore(FIRST_PERIOD) || staysLevel(patience()) || staysLevel(Duration.ZERO);
+    boolean levelsOff;
+    try {
+      levelsOff =
+          becomesSmallBefore(FIRST_PERIOD) || staysLevel(patience()) || staysLevel(Duration.ZERO);
+    } finally {
+      endRead.run();
+    }
     String load =
         "%d MiB of puts with %s leave %s"
             .formatted(
@@ -137,7 +147,11 @@ final class SpaceProbe {
       expected = expected.after(batch);
       engine.commit(batch);
       engine.barrier();
-      engine.view().close();
+      if (turnover == Turnover.DELETIONS_BESIDE_OVERLAPPING_VIEWS) {
+        replaceRead();
+      } else {
+        engine.view().close();
+      }
       Size size = size();
       peak = peak.max(size);
       if (written >= Effort.scale(MEBIBYTES_MIN) * MIB
@@ -146,6 +160,20 @@ final class SpaceProbe {
       }
     }
     return false;
+  }
+
+  /** Opens a view before it closes the previous one, as the readers of a busy server do. */
+  private void replaceRead() {
+    StorageView view = engine.view();
+    var end = new CompletableFuture<>().completeOnTimeout(true, READ_MILLIS, TimeUnit.MILLISECONDS);
+    CompletableFuture<Void> closed = end.thenRun(view::close);
+    Runnable endPrevious = endRead;
+    endRead =
+        () -> {
+          end.complete(true);
+          closed.join();
+        };
+    endPrevious.run();
   }
 
   /** Replaces about 1 MiB in values of 16 bytes to 128 KiB, and adds a small entry that stays. */
@@ -160,7 +188,7 @@ final class SpaceProbe {
       int length = (int) Math.pow(2, random.nextDouble(4, 17));
       written += length;
       batch.add(new Mutation.Put(table, numbered(first + i), noise(length, random.nextLong())));
-      if (turnover == Turnover.DELETIONS) {
+      if (turnover == Turnover.DELETIONS_BESIDE_OVERLAPPING_VIEWS) {
         batch.add(new Mutation.Delete(table, numbered(kept - count + i)));
       }
     }
