@@ -11,6 +11,7 @@ import io.cairn.spi.store.TxnRequest;
 import io.cairn.spi.store.TxnResult;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -55,6 +56,9 @@ public final class Contender {
   public record Vacancy(Key key, Condition condition) {}
 
   private record Claiming(Finder finder, List<Keys> watched) {}
+
+  /** A contender's key, and the newest older obstacle, at the revision {@code seen}. */
+  private record Place(Key key, long created, @Nullable Entry predecessor, long seen) {}
 
   private Contender(
       Session session,
@@ -166,51 +170,89 @@ public final class Contender {
   }
 
   private Optional<Lock> awaitTurn(Lease lease, long deadlineNanos) {
-    Key own = Keys.key(prefix + Long.toHexString(lease.id()));
-    long revision = enter(own, lease);
+    Place entered = enter(Keys.key(prefix + Long.toHexString(lease.id())), lease);
     onQueued.run();
-    RangeResult ahead = findPredecessor(revision);
-    while (!ahead.kvs().isEmpty() && awaitDeparture(ahead, lease, deadlineNanos)) {
-      requireAlive(lease);
-      ahead = findPredecessor(revision);
-    }
     if (claiming != null) {
-      return awaitVacancy(claiming, lease, own, ahead.header().revision(), deadlineNanos);
+      Place last = advance(entered, lease, deadlineNanos);
+      return awaitVacancy(claiming, lease, last.key(), last.seen(), deadlineNanos);
     }
-    return ahead.kvs().isEmpty() ? Optional.of(hold(lease, own, revision)) : Optional.empty();
+    // The store accepts this watch during the wait, so that it does not delay the handover.
+    KeyMonitor own =
+        KeyMonitor.ofDeletion(session, entered.key(), entered.created(), entered.seen());
+    boolean isFirst = false;
+    try {
+      isFirst = advance(entered, lease, deadlineNanos).predecessor() == null;
+    } finally {
+      if (!isFirst) {
+        own.close();
+      }
+    }
+    return isFirst
+        ? Optional.of(hold(lease, own, entered.key(), entered.created()))
+        : Optional.empty();
   }
 
-  /** Returns the revision at which this request, or an earlier one, has created the key. */
-  private long enter(Key own, Lease lease) {
+  /** Creates the key, unless an earlier request has. */
+  private Place enter(Key own, Lease lease) {
     var entry =
         new TxnRequest(
             List.of(own.isAbsent().compare()),
-            List.of(new Op.Put(own, value, lease.id()).operation()),
+            List.of(newestObstacle(0), new Op.Put(own, value, lease.id()).operation()),
             List.of(RangeRequest.of(own.range())));
     // The caller never sees an unknown outcome, because the revocation of the lease undoes this.
     TxnResult result = session.read(() -> action, store -> session.txn(entry));
-    return result.results().getFirst() instanceof RangeResult found
-        ? session.decode(found.kvs().getFirst()).createRevision()
-        : result.header().revision();
+    Entry found = firstEntry(result);
+    long revision = result.header().revision();
+    return result.succeeded()
+        ? new Place(own, revision, found, revision)
+        : look(own, Objects.requireNonNull(found).createRevision(), lease);
   }
 
-  private RangeResult findPredecessor(long revision) {
-    var newestOlder =
-        RangeRequest.of(obstacles.range())
-            .withLimit(1)
-            .withOrder(SortOrder.DESCEND, SortTarget.CREATE)
-            .withKeysOnly(true)
-            .withCreateRevisions(0, revision - 1);
-    return session.read(() -> action, store -> session.range(newestOlder));
+  /** Waits until the contender is the first, or the time is up. */
+  private Place advance(Place from, Lease lease, long deadlineNanos) {
+    Place place = from;
+    while (awaitDeparture(place, lease, deadlineNanos)) {
+      requireAlive(lease);
+      place = look(place.key(), place.created(), lease);
+    }
+    return place;
   }
 
-  private boolean awaitDeparture(RangeResult ahead, Lease lease, long deadlineNanos) {
-    Entry predecessor = session.decode(ahead.kvs().getFirst());
-    return deadlineNanos - System.nanoTime() > 0
+  private boolean awaitDeparture(Place place, Lease lease, long deadlineNanos) {
+    Entry ahead = place.predecessor();
+    return ahead != null
+        && deadlineNanos - System.nanoTime() > 0
         && await(
-            List.of(KeyMonitor.ofDeletion(session, predecessor, ahead.header().revision())),
-            lease,
-            deadlineNanos);
+            List.of(KeyMonitor.ofDeletion(session, ahead, place.seen())), lease, deadlineNanos);
+  }
+
+  /** Confirms that the contender still has its place, and finds its predecessor. */
+  private Place look(Key own, long created, Lease lease) {
+    var read =
+        new TxnRequest(
+            List.of(own.createRevision().is(created).compare()),
+            List.of(newestObstacle(created - 1)),
+            List.of());
+    TxnResult result = session.read(() -> action, store -> session.txn(read));
+    if (!result.succeeded()) {
+      lease.lose(KeyMonitor.lossOf(own));
+    }
+    requireAlive(lease);
+    return new Place(own, created, firstEntry(result), result.header().revision());
+  }
+
+  /** Reads the newest obstacle that was created up to that revision; 0 means any. */
+  private RangeRequest newestObstacle(long createdMax) {
+    return RangeRequest.of(obstacles.range())
+        .withLimit(1)
+        .withOrder(SortOrder.DESCEND, SortTarget.CREATE)
+        .withKeysOnly(true)
+        .withCreateRevisions(0, createdMax);
+  }
+
+  private @Nullable Entry firstEntry(TxnResult result) {
+    List<Bytes> found = ((RangeResult) result.results().getFirst()).kvs();
+    return found.isEmpty() ? null : session.decode(found.getFirst());
   }
 
   /** The finder reads at {@code revision} or later, so a watch from there misses no vacancy. */
@@ -258,9 +300,12 @@ public final class Contender {
             List.of());
     try {
       TxnResult result = session.await(() -> action, false, store -> session.txn(exchange));
-      return result.succeeded()
-          ? Optional.of(hold(lease, key, result.header().revision()))
-          : Optional.empty();
+      if (!result.succeeded()) {
+        return Optional.empty();
+      }
+      long created = result.header().revision();
+      return Optional.of(
+          hold(lease, KeyMonitor.ofDeletion(session, key, created, created), key, created));
     } catch (CairnException e) {
       // The claim may exist, or may still arrive. The revocation undoes it in both cases.
       lease.close();
@@ -268,8 +313,8 @@ public final class Contender {
     }
   }
 
-  private Lock hold(Lease lease, Key key, long revision) {
-    KeyMonitor.guard(session, lease, key, entry -> entry.createRevision() == revision);
+  private Lock hold(Lease lease, KeyMonitor monitor, Key key, long revision) {
+    monitor.guard(lease);
     requireAlive(lease);
     return new Lock(session, lease, key, revision);
   }

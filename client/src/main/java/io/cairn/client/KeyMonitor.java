@@ -32,11 +32,12 @@ final class KeyMonitor implements AutoCloseable {
 
   /** Monitors a key that existed at {@code revision}. Any thread may call this. */
   static KeyMonitor ofDeletion(Session session, Entry seen, long revision) {
-    return start(
-        session,
-        new Key(seen.rawKey()),
-        revision,
-        entry -> entry.createRevision() == seen.createRevision());
+    return ofDeletion(session, new Key(seen.rawKey()), seen.createRevision(), revision);
+  }
+
+  /** Monitors a key that was created at {@code created}, and existed at {@code revision}. */
+  static KeyMonitor ofDeletion(Session session, Key key, long created, long revision) {
+    return start(session, key, revision, entry -> entry.createRevision() == created);
   }
 
   /** Fires at the first change after {@code revision}, or if that history is compacted. */
@@ -96,28 +97,35 @@ final class KeyMonitor implements AutoCloseable {
    * has accepted the watch, or the lease is lost.
    */
   static void guard(Session session, Lease lease, Key key, Predicate<Entry> isIntact) {
-    String loss = "its key " + key + " was deleted or replaced";
     RangeResult now = session.read(key, RangeRequest.of(key.range()));
-    if (!holds(session, now, isIntact)) {
-      lease.lose(loss);
-      return;
+    if (holds(session, now, isIntact)) {
+      start(session, key, now.header().revision(), isIntact).guard(lease);
+    } else {
+      lease.lose(lossOf(key));
     }
-    KeyMonitor monitor = start(session, key, now.header().revision(), isIntact);
+  }
+
+  /** Like {@link #guard(Session, Lease, Key, Predicate)}. This is closed when the lease ends. */
+  void guard(Lease lease) {
     try {
       if (!Session.awaitEvent(
-          CompletableFuture.anyOf(monitor.established, monitor.gone, lease.end()),
+          CompletableFuture.anyOf(established, gone, lease.end()),
           session.timeoutNanos(),
-          "watch " + key)) {
-        throw session.silence("watch " + key, monitor.feed);
+          "watch " + keys)) {
+        throw session.silence("watch " + keys, feed);
       }
     } catch (CairnException e) {
-      monitor.close();
+      close();
       throw e;
     }
     var unused =
-        monitor.gone.whenComplete((value, thrown) ->
-            lease.lose(thrown == null ? loss : "the client " + thrown.getMessage()));
-    unused = lease.end().thenRun(monitor::close);
+        gone.whenComplete((value, thrown) ->
+            lease.lose(thrown == null ? lossOf(keys) : "the client " + thrown.getMessage()));
+    unused = lease.end().thenRun(this::close);
+  }
+
+  static String lossOf(Keys key) {
+    return "its key " + key + " was deleted or replaced";
   }
 
   /** Completes when the key is no longer intact. It fails if the key cannot be watched. */

@@ -56,6 +56,9 @@ public final class Lease implements AutoCloseable {
 
   private volatile @Nullable String problem;
 
+  // The holder sets this, and any thread that closes the lease again reads it.
+  private volatile boolean isDiscarded;
+
   // These belong to the timer thread.
   private TimerThread.@Nullable Task alarm;
   private long renewalNanos;
@@ -162,7 +165,16 @@ public final class Lease implements AutoCloseable {
   public void close() {
     abandon();
     revoke();
-    var unused = Session.awaitEnd(revoked, Math.min(remainingNanos(), session.timeoutNanos()));
+    if (!isDiscarded) {
+      var unused = Session.awaitEnd(revoked, Math.min(remainingNanos(), session.timeoutNanos()));
+    }
+  }
+
+  /** Closes a lease that has no keys. Only closing the client waits for that revocation. */
+  void discard() {
+    isDiscarded = true;
+    abandon();
+    revoke();
   }
 
   /** Stops renewing the lease and reporting its loss. The caller must still close it. */

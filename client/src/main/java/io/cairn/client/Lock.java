@@ -68,10 +68,17 @@ public final class Lock implements AutoCloseable {
     Op[] all = Arrays.copyOf(operations, operations.length + 1);
     all[operations.length] = Op.delete(key);
     lease.abandon(); // The deletion of the key is not a loss.
+    boolean isCommitted = false;
     try {
-      return new Transaction.When(session, List.of(isStillHeld())).then(all).commit().succeeded();
+      isCommitted =
+          new Transaction.When(session, List.of(isStillHeld())).then(all).commit().succeeded();
+      return isCommitted;
     } finally {
-      lease.close();
+      if (isCommitted) {
+        lease.discard();
+      } else {
+        lease.close();
+      }
     }
   }
 

@@ -144,8 +144,9 @@ public final class Worker implements AutoCloseable {
     synchronized (monitor) {
       running = term;
     }
+    CompletableFuture<Void> lost = term.lost();
     try {
-      var unused = term.lost().thenRun(() -> interrupt(term));
+      var unused = lost.thenRun(() -> interrupt(term));
       if (!isClosed) {
         term.run();
       }
@@ -153,6 +154,7 @@ public final class Worker implements AutoCloseable {
     } catch (Throwable e) { // After an error too, another term is better than a silent end.
       return e;
     } finally {
+      lost.cancel(false); // The release would otherwise start a thread to report itself.
       synchronized (monitor) {
         running = null;
         isReleasing = true;

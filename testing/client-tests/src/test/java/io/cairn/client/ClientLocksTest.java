@@ -8,12 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cairn.junit.CairnStore;
 import io.cairn.junit.TestStore;
 import io.cairn.spi.store.Caller;
-import io.cairn.spi.store.StoreService;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -98,22 +94,15 @@ final class ClientLocksTest extends LocksContract {
   }
 
   @Test
-  void lockThatIsLostBeforeItIsReturnedIsAcquiredAgain(TestStore store, CairnClient other) {
-    AtomicBoolean isFirst = new AtomicBoolean(true);
-    InvocationHandler deletingAfterTheEntry =
-        (_, method, arguments) -> {
-          if (other.count(Keys.prefix("l/")) > 0 && isFirst.getAndSet(false)) {
-            other.delete(Keys.prefix("l/"));
-          }
-          return method.invoke(store.service(), arguments);
-        };
-    Class<?>[] types = {StoreService.class};
-    var service = Proxy.newProxyInstance(getClass().getClassLoader(), types, deletingAfterTheEntry);
+  void waiterThatHasLostItsKeyQueuesAgain(CairnClient cairn) {
+    Lock first = cairn.lock("l", TTL);
+    CompletableFuture<Lock> waiter = queue(cairn, 2);
 
-    try (CairnClient cairn = CairnClient.of((StoreService) service)) {
-      assertThat(cairn.lock("l", TTL).isHeld()).isTrue();
-      assertThat(isFirst).isFalse();
-    }
+    long deleted = cairn.atomically(Op.delete(Keys.prefix("l/"))).revision();
+
+    assertThat(waiter.join().fencingToken()).isGreaterThan(deleted);
+    assertThat(waiter.join().isHeld()).isTrue();
+    first.lost().join();
   }
 
   @Test
