@@ -71,7 +71,7 @@ func repeat(kind, name string, contenders int, span time.Duration) float64 {
 
 func operate(kind, name string, session *concurrency.Session) error {
 	switch kind {
-	case "leader":
+	case "election":
 		return lead(session, name, func() {})
 	case "queue":
 		queue := recipe.NewQueue(client, name)

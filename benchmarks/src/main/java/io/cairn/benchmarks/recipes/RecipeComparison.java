@@ -17,7 +17,10 @@ import java.util.stream.Stream;
 
 /** Times each recipe with few and with many contenders, in Java and in Go, and prints a table. */
 final class RecipeComparison {
-  private static final List<String> ONLY_IN_JAVA = List.of("semaphore", "configuration");
+  private static final List<String> ONLY_IN_JAVA =
+      List.of("leader task", "semaphore", "configuration");
+
+  private static final int WARM_UP_ROUNDS = 3;
 
   private final String url;
   private final String goProgram;
@@ -29,7 +32,10 @@ final class RecipeComparison {
     this.span = span;
   }
 
-  /** The arguments are the server's program, the Go program, and the milliseconds per figure. */
+  /**
+   * The arguments are the server's program, the Go program, the milliseconds per figure, and any
+   * recipes to time instead of all.
+   */
   public static void main(String[] arguments) throws Exception {
     Path directory = Files.createTempDirectory("compare-recipes");
     Urls clients = Urls.of(FreePorts.next());
@@ -38,7 +44,9 @@ final class RecipeComparison {
     try (var server = ChildProcess.start(member.alone(), null, "ready to serve client requests")) {
       server.awaitReady();
       Duration span = Duration.ofMillis(Long.parseLong(arguments[2]));
-      new RecipeComparison(clients.advertised(), arguments[1], span).run();
+      List<String> chosen = List.of(arguments).subList(3, arguments.length);
+      new RecipeComparison(clients.advertised(), arguments[1], span)
+          .run(chosen.isEmpty() ? RecipeLoads.RECIPES : chosen);
     } finally {
       try (Stream<Path> files = Files.walk(directory)) {
         for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
@@ -48,13 +56,18 @@ final class RecipeComparison {
     }
   }
 
-  private void run() throws Exception {
+  private void run(List<String> recipes) throws Exception {
     GoNeighbour.check(url, goProgram);
     System.out.println("The recipes work together with the Go client's.\n");
-    var _ = java("queue", "warm-up", 16, span.multipliedBy(3));
+    // The client and the server are compiled for all loads, before any of them is measured.
+    for (int round = 0; round < WARM_UP_ROUNDS; round++) {
+      for (String recipe : recipes) {
+        var _ = java(recipe, "warm-up-" + round + recipe, 16, span.dividedBy(2));
+      }
+    }
     System.out.println("| per second | Java, 4 | Java, 400 | Go, 4 | Go, 400 |");
     System.out.println("|---|--:|--:|--:|--:|");
-    for (String recipe : RecipeLoads.RECIPES) {
+    for (String recipe : recipes) {
       System.out.printf(
           "| %s | %s | %s | %s | %s |%n",
           recipe,

@@ -24,7 +24,8 @@ import java.util.stream.Stream;
 record RecipeLoads(CairnClient cairn, String name, int contenders, Duration span) {
   static final List<String> RECIPES =
       List.of(
-          "leader",
+          "election",
+          "leader task",
           "queue",
           "semaphore",
           "read-write lock",
@@ -66,7 +67,8 @@ record RecipeLoads(CairnClient cairn, String name, int contenders, Duration span
     WorkQueue queue = WorkQueue.of(cairn, name);
     SharedReadWriteLock lock = SharedReadWriteLock.of(cairn, name);
     return switch (recipe) {
-      case "leader" -> repeat(contenders, this::lead);
+      case "election" -> repeat(contenders, () -> cairn.election(name).campaign("java").close());
+      case "leader task" -> repeat(contenders, this::lead);
       case "queue" ->
           repeat(
               contenders,
