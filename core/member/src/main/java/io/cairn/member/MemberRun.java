@@ -484,6 +484,14 @@ public final class MemberRun implements AutoCloseable {
     }
   }
 
+  /**
+   * Refuses new reads, and returns whether one still runs on its caller's thread. The lanes must
+   * have stopped.
+   */
+  public boolean stopReads() {
+    return opened.map(kernel -> kernel.published().state().store().stopReads()).orElse(false);
+  }
+
   /** Releases the memory and the engine. The lanes must have stopped, because reads run on them. */
   @Override
   public void close() {

@@ -39,6 +39,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +51,12 @@ import org.jspecify.annotations.Nullable;
  * it disconnects its clients.
  */
 public final class Server {
+  /**
+   * A read on its caller's thread never blocks, so a longer wait would only hide a view that has
+   * leaked.
+   */
+  private static final int READ_MILLIS_MAX = 10_000;
+
   /**
    * The number of threads that the process must be able to create. It covers lanes, event loops and
    * native engines, including threads that are created after startup.
@@ -348,10 +355,15 @@ public final class Server {
 
   /**
    * Stops the lanes, and then releases the kernel's memory. Reads may run until the lanes have
-   * stopped.
+   * stopped, and a moment longer on the threads of an embedding program.
    */
   private void closeLanesAndKernel() {
     lanes.close();
+    for (int millis = 0;
+        millis < READ_MILLIS_MAX && member.filter(MemberRun::stopReads).isPresent();
+        millis++) {
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+    }
     member.ifPresent(MemberRun::close);
   }
 }

@@ -11,6 +11,8 @@ import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.storage.Table;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,9 @@ public final class StateStore {
   // one until it is retired. Once the count reaches 0, no new reference can be taken.
   private final AtomicInteger uses = new AtomicInteger(1);
 
+  // The thread that closes the member sets this, before the index refuses a reader.
+  private volatile boolean isStopped;
+
   /** Creates a store that takes ownership of the engine and the index. */
   public StateStore(StorageEngine engine, KeyIndex index) {
     this.engine = engine;
@@ -55,9 +60,15 @@ public final class StateStore {
   /**
    * Pins the version of the key index that has the given root. Returns null if that version is too
    * old, in which case the caller retries with a newer state.
+   *
+   * @throws StoreException if no newer state will come
    */
   @Nullable IndexView tryKeys(IndexRoot root) {
-    return index.tryView(root);
+    IndexView keys = index.tryView(root);
+    if (keys == null && isStopped) {
+      throw new StoreException(new Reason.Stopped());
+    }
+    return keys;
   }
 
   /**
@@ -102,6 +113,13 @@ public final class StateStore {
   public void retire() {
     index.retire();
     release();
+  }
+
+  /** Refuses new reads for good, and returns whether an earlier one still runs. */
+  public boolean stopReads() {
+    isStopped = true;
+    index.retire();
+    return index.isRead();
   }
 
   /** Whether the store has been retired and neither its engine nor its index is in use. */
