@@ -19,8 +19,9 @@ final class RocksDbDirectory {
   private RocksDbDirectory() {}
 
   /**
-   * Throws if the directory has a damaged {@link Manifest} or an unknown table (S12). Also throws if the directory has data files
-   * but no {@code CURRENT} file, because RocksDB would then create an empty database.
+   * Throws if the directory has a damaged {@link Manifest} or an unknown table (S12). Also throws
+   * if the directory has data files but no {@code CURRENT} file, because RocksDB would then create
+   * an empty database.
    */
   static void check(Path directory, NativeDirectoryName name, List<Table> tables) {
     if (Files.notExists(directory.resolve("CURRENT"))) {

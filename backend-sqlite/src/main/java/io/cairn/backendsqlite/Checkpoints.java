@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * <p>SQLite reuses the log from its beginning only after a checkpoint has reached the end of the
  * log and no view needs the log. The next commit then restarts the log. Under constant commits, a
  * concurrent checkpoint may never reach the end. So when the log has become long, the writer runs a
- * checkpoint itself, without concurrent commits; most of the log is in the file by then. It
- * waits for the open views, and longer each time if views end but overlap. The log therefore keeps
+ * checkpoint itself, without concurrent commits; most of the log is in the file by then. It waits
+ * for the open views, and longer each time if views end but overlap. The log therefore keeps
  * growing only beside a view that lasts for seconds.
  */
 final class Checkpoints implements AutoCloseable {

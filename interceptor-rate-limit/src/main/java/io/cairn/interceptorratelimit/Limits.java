@@ -33,9 +33,11 @@ record Limits(long rate, Map<String, Long> overrides, long burst, long waitNanos
 
   static final List<Option> OPTIONS =
       List.of(
-          Option.number(RATE, 0, "Operations per second for each client; 0 for no limit."),
+          Option.number(RATE, 0, "Operations per second for each client; 0 for no limit.")
+              .sameOnAllMembers(),
           Option.of(
-              OVERRIDES, Option.Type.WORDS, "", "Other limits for some clients, as NAME=RATE."),
+                  OVERRIDES, Option.Type.WORDS, "", "Other limits for some clients, as NAME=RATE.")
+              .sameOnAllMembers(),
           Option.number(
               BURST, 0, "Operations that an idle client may send at once; 0 for its rate."),
           Option.of(

@@ -36,13 +36,16 @@ public final class PemTlsPlugin implements TlsPlugin {
         Option.text("key-file", "Key of --cert-file.")
             .protecting(pairedWith("cert-file", "keyfile")),
         Option.text("key-password-file", "File with the password of an encrypted --key-file."),
-        Option.flag("client-cert-auth", "Require client certificates.").protecting(OPTIONAL),
+        Option.flag("client-cert-auth", "Require client certificates.")
+            .protecting(OPTIONAL)
+            .sameOnAllMembers(),
         Option.text("trusted-ca-file", "CAs that sign client certificates.")
             .protecting(authorities("")),
         Option.text("client-crl-file", "Revocation list (CRL) for client certificates.")
             .protecting(OPTIONAL),
         Option.text("client-cert-allowed-cn", "Common names allowed in client certificates.")
-            .protecting(OPTIONAL),
+            .protecting(OPTIONAL)
+            .sameOnAllMembers(),
         Option.text("client-cert-allowed-hostname", "Host names allowed in client certificates.")
             .protecting(OPTIONAL),
         Option.flag("auto-tls", "Encrypt client connections with a generated certificate.")

@@ -79,7 +79,7 @@ final class PluginComparison implements HealthCheck, MetricSource {
     for (Problem problem : found) {
       if (!problems.contains(problem)) {
         log.warn(
-            "the members have different plugins",
+            "the members have different plugins or options",
             EventLog.field("problem", problem.what()),
             EventLog.field("remedy", problem.remedy()));
       }

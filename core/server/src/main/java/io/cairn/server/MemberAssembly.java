@@ -389,7 +389,7 @@ final class MemberAssembly {
                 parts.requestPlugins().interceptorNames(),
                 parts.required(),
                 ComparedSettings.versions(parts.plugins(), registry.distribution()),
-                ComparedSettings.options(parts.plugins(), parts.settings()));
+                ComparedSettings.options(config.values().comparedOptions(), parts.settings()));
       }
       return announced;
     }

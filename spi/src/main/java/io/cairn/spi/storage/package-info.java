@@ -23,8 +23,8 @@
  *   <li>S5 A cursor visits the keys of its range that its view holds, each once, in order (or in
  *       reverse).
  *   <li>S6 A read returns exactly what was written, or throws. With the capability {@link
- *       io.cairn.spi.storage.StorageBackend#CHECKSUMS}, this holds even if a stored entry or
- *       the engine's metadata is damaged, also while the engine is open.
+ *       io.cairn.spi.storage.StorageBackend#CHECKSUMS}, this holds even if a stored entry or the
+ *       engine's metadata is damaged, also while the engine is open.
  *   <li>S7 After a failed commit or barrier the engine refuses all further work with {@link
  *       io.cairn.spi.storage.StorageException.Refused}; views taken before may remain usable.
  *   <li>S8 An engine that lacks space throws {@link io.cairn.spi.storage.StorageException.Full};

@@ -80,6 +80,18 @@ final class DifferentPluginsTest {
     }
   }
 
+  @Test
+  void membersCompareTheirLimitsByValue() throws Exception {
+    var starting = start(0, "--quota-backend-bytes=8Gi", "--max-txn-ops=200", "--max-learners=1");
+    var second = start(1, "--quota-backend-bytes=8589934592", "--max-request-bytes=1.5MiB");
+    try (PluginServer first = starting.join();
+        PluginServer other = second.join()) {
+      awaitLog(1, "differs from this one: its --max-txn-ops has another value.");
+      assertThat(other.http("GET", "/metrics", "")).contains("cairn_plugin_differences 1");
+      assertThat(first.http("GET", "/readyz", "")).startsWith("200");
+    }
+  }
+
   private static final class Compared implements ExtensionPlugin {
     @Override
     public PluginDescriptor descriptor() {

@@ -22,9 +22,10 @@ public final class ClientOptions {
           "http://localhost:2379",
           "URLs by which clients reach this member.");
   public static final Flag<Integer> MAX_TXN_OPS =
-      SECTION.count("max-txn-ops", 128, "Maximum operations in a transaction.");
+      SECTION.compared(SECTION.count("max-txn-ops", 128, "Maximum operations in a transaction."));
   private static final Flag<Integer> MAX_REQUEST_BYTES =
-      SECTION.count("max-request-bytes", 1_572_864, "Maximum size of a client request.");
+      SECTION.compared(
+          SECTION.count("max-request-bytes", 1_572_864, "Maximum size of a client request."));
   private static final Flag<Long> MAX_STREAMS =
       SECTION.unsigned(
           "max-concurrent-streams", 4_294_967_295L, "Maximum concurrent calls per connection.");

@@ -48,10 +48,15 @@ public final class ClusterOptions {
   public static final Flag<Boolean> PRE_VOTE =
       SECTION.bool("pre-vote", true, "Run a pre-vote before an election.");
   public static final Flag<Boolean> STRICT_RECONFIG =
-      SECTION.bool(
-          "strict-reconfig-check", true, "Refuse membership changes that would lose the quorum.");
+      SECTION.compared(
+          SECTION.bool(
+              "strict-reconfig-check",
+              true,
+              "Refuse membership changes that would lose the quorum."));
   public static final Flag<Long> MAX_LEARNERS =
-      SECTION.signed("max-learners", 1, "Maximum number of learners; the same on all members.");
+      SECTION.compared(
+          SECTION.signed(
+              "max-learners", 1, "Maximum number of learners; the same on all members."));
   public static final Flag<Boolean> LEARNER_SERVES_READS =
       SECTION.bool("learner-serves-reads", false, "Serve reads, watches and logins as a learner.");
 

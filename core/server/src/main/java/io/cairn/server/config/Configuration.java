@@ -155,6 +155,11 @@ public final class Configuration implements Settings {
     return table.plugins();
   }
 
+  /** The options of the server and of its plugins that the members compare. */
+  public List<Option> comparedOptions() {
+    return table.all().stream().filter(Option::compared).toList();
+  }
+
   /** Returns a copy in which an option has {@code value}, unless the operator has set it. */
   public Configuration withDefault(String name, String value) {
     Map<String, String> values = new LinkedHashMap<>(given);

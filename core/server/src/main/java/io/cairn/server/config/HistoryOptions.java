@@ -16,12 +16,14 @@ public final class HistoryOptions {
   static final OptionSection SECTION = new OptionSection("History and comparisons");
 
   private static final Flag<String> MODE =
-      SECTION.text("auto-compaction-mode", "periodic", "'periodic' or 'revision'.");
+      SECTION.compared(
+          SECTION.text("auto-compaction-mode", "periodic", "'periodic' or 'revision'."));
   private static final Flag<String> RETENTION =
-      SECTION.text(
-          "auto-compaction-retention",
-          "0",
-          "History to keep, as hours, a duration or revisions; 0 keeps all.");
+      SECTION.compared(
+          SECTION.text(
+              "auto-compaction-retention",
+              "0",
+              "History to keep, as hours, a duration or revisions; 0 keeps all."));
   private static final Flag<Long> HASH_CHECK =
       SECTION.nanos(
           "compact-hash-check-time",

@@ -25,10 +25,11 @@ public final class MemberOptions {
           "wal-dir",
           "Directory of the log, if not in the data directory; chosen at the first start.");
   public static final Flag<Long> QUOTA =
-      SECTION.signed(
-          "quota-backend-bytes",
-          0,
-          "Storage in use at which puts are refused; 0 means 2 GiB, and -1 no quota.");
+      SECTION.compared(
+          SECTION.signed(
+              "quota-backend-bytes",
+              0,
+              "Storage in use at which puts are refused; 0 means 2 GiB, and -1 no quota."));
   public static final Flag<List<String>> REQUIRED_PLUGINS =
       SECTION.protecting(
           SECTION.words(

@@ -100,6 +100,12 @@ public final class OptionSection {
     return flag;
   }
 
+  /** Declares that the members {@linkplain Option#sameOnAllMembers() compare} an option. */
+  public <T> Flag<T> compared(Flag<T> flag) {
+    options.replaceAll(each -> each.name().equals(flag.name()) ? each.sameOnAllMembers() : each);
+    return flag;
+  }
+
   public String title() {
     return title;
   }

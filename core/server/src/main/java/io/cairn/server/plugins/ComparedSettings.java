@@ -7,6 +7,7 @@ import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.Settings;
 import java.security.GeneralSecurityException;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import javax.crypto.SecretKeyFactory;
@@ -31,19 +32,13 @@ public final class ComparedSettings {
     return versions;
   }
 
-  /**
-   * The digests of the {@linkplain Option#compared compared} options that are not at their default.
-   */
-  public static SortedMap<String, String> options(Plugins plugins, Settings settings) {
+  /** The digests of those {@code options} that are not at their default. */
+  public static SortedMap<String, String> options(List<Option> options, Settings settings) {
     SortedMap<String, String> digests = new TreeMap<>();
-    for (Installed plugin : plugins.all()) {
-      for (Option option : plugin.options()) {
-        if (option.compared()) {
-          String value = normal(option, settings.text(option.name()), settings);
-          if (!value.equals(normal(option, option.defaultValue(), settings))) {
-            digests.put(option.name(), digest(option, value));
-          }
-        }
+    for (Option option : options) {
+      String value = normal(option, settings.text(option.name()), settings);
+      if (!value.equals(normal(option, option.defaultValue(), settings))) {
+        digests.put(option.name(), digest(option, value));
       }
     }
     return digests;
