@@ -20,7 +20,7 @@ final class RecipeComparison {
   private static final List<String> ONLY_IN_JAVA =
       List.of("leader task", "semaphore", "configuration");
 
-  private static final int WARM_UP_ROUNDS = 3;
+  private static final Duration WARM_UP = Duration.ofMinutes(1);
 
   private final String url;
   private final String goProgram;
@@ -60,7 +60,8 @@ final class RecipeComparison {
     GoNeighbour.check(url, goProgram);
     System.out.println("The recipes work together with the Go client's.\n");
     // The client and the server are compiled for all loads, before any of them is measured.
-    for (int round = 0; round < WARM_UP_ROUNDS; round++) {
+    long begunNanos = System.nanoTime();
+    for (int round = 0; System.nanoTime() - begunNanos < WARM_UP.toNanos(); round++) {
       for (String recipe : recipes) {
         var _ = java(recipe, "warm-up-" + round + recipe, 16, span.dividedBy(2));
       }
