@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.operations.undo;
 
+import io.cairn.kernel.inspection.RevisionClock;
 import io.cairn.kernel.inspection.RevisionTimes;
 import io.cairn.spi.environment.OnLane;
 import java.time.Instant;
@@ -57,6 +58,12 @@ public final class HistoryTimes {
     if (told.size() > TIMES_MAX) {
       told.pollFirstEntry();
     }
+  }
+
+  /** Whether the member's memory of times begins between two revisions, as after its start. */
+  boolean beginsBetween(long earlier, long later) {
+    return ofMember.ageMillis(earlier) == RevisionClock.UNKNOWN
+        && ofMember.ageMillis(later) != RevisionClock.UNKNOWN;
   }
 
   public long ageMillis(long revision) {

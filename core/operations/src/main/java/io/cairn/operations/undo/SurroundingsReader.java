@@ -73,12 +73,15 @@ public final class SurroundingsReader implements HistoryVisitor {
         deletedEarlier.stream().filter(each -> each.modRevision() >= shownFrom),
         span.first(),
         Outcome.DELETED_EARLIER);
+    // After a restore, the history begins with the member's start, and no change is cut there.
+    boolean mayBeCut =
+        oldest > from && isNear(oldest, span.first()) && !times.beginsBetween(oldest, oldest + 1);
     return new Surroundings(
         span,
         before.reversed(),
         selected.listParts(SELECTED_ROWS).reversed(),
         after,
-        oldest > from && isNear(oldest, span.first()) ? oldest : 0,
+        mayBeCut ? oldest : 0,
         count(rows, row -> row.lastRevision() < span.first()) - Surroundings.count(before),
         count(rows, row -> row.firstRevision() > span.last()) - Surroundings.count(after));
   }
