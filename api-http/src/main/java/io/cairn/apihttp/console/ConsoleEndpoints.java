@@ -24,6 +24,7 @@ public record ConsoleEndpoints(StoreService store, PluginRegistry plugins) {
     return switch (path) {
       case "/console/api/member" ->
           GetEndpoint.only(new AboutEndpoint(store.maintenance(), plugins));
+      case "/console/api/names" -> new GetEndpoint(new NamesEndpoint(store)::respond);
       case "/console/api/counts" -> GetEndpoint.only(new UsageEndpoints(store.kv())::counts);
       case "/console/api/sizes" -> GetEndpoint.only(new UsageEndpoints(store.kv())::sizes);
       case "/console/api/inspect" -> this::inspect;

@@ -1,66 +1,84 @@
 // The Access page: users, roles and permissions.
 
 import {call, checkAuthentication, write} from './api.js';
-import {compare, endOf, fromBase64, read, show, toBase64, ZERO} from './bytes.js';
+import {compare, endOf, fromBase64, read, readName, show, showName, toBase64, ZERO} from './bytes.js';
 import {ask, Doubt} from './dialog.js';
-import {attempt, badge, button, el, field, notice, quiet, table} from './page.js';
+import {badge, button, el, field, notice, table} from './page.js';
+import {reading} from './reading.js';
 
-export function accessPage() {
-  const place = el('div', {}, quiet('Loading …'));
+const REFRESH_MILLIS = 5000;
+const KINDS = {READ: 'read', WRITE: 'write', READWRITE: 'read and write'};
+
+export function accessPage(_, signal) {
   const act = (action) => async () => {
     if (await action() !== null) {
       await checkAuthentication();
-      await load();
+      await refresh();
     }
   };
   /** Shows a grant with a button that revokes it. */
-  const revocable = (text, what, revoke) => el('div', {class: 'key'}, text, ' ', button('×',
+  const revocable = (text, what, revoke) => el('div', {class: 'key', 'data-id': text}, text, ' ', button('×',
     act(() => ask('Revoke', [], 'Revoke', {text: `Revoke ${what}?`, act: revoke, danger: true})),
     {class: 'small danger', 'aria-label': `Revoke ${what}`, title: `Revoke ${what}`}));
-  const load = async () => {
-    const [{enabled = false}, {users = []}, {roles = []}] = await Promise.all(
-      ['auth/status', 'auth/user/list', 'auth/role/list'].map((path) => call(path, {}, {needsLeader: true})));
-    const userRows = await Promise.all(users.map(async (name) => {
-      const granted = (await call('auth/user/get', {name})).roles ?? [];
-      const grants = granted.map((role) => revocable(role, `the role ${role} from ${name}`, () => write('auth/user/revoke', {name, role})));
-      return [name, grants, el('div', {class: 'line'},
-        button('Grant role', act(() => grantRole(name, roles))),
-        button('New password', act(() => changePassword(name))),
-        button('Delete', act(() => remove('user', name, {name})), {class: 'danger'}))];
-    }));
-    const roleRows = await Promise.all(roles.map(async (role) => {
-      const permissions = (await call('auth/role/get', {role})).perm ?? [];
-      const grants = permissions.map((permission) => revocable(describe(permission), `"${describe(permission)}" from ${role}`, () =>
-        write('auth/role/revoke', {role, key: permission.key, range_end: permission.range_end})));
-      // The permissions of the role root are built in.
-      return [role, role === 'root' ? 'read and write all keys, and administer the cluster' : grants, el('div', {class: 'line'},
-        role === 'root' ? null : button('Grant permission', act(() => grantPermission(role))),
-        button('Delete', act(() => remove('role', role, {role})), {class: 'danger'}))];
-    }));
-    place.replaceChildren(
+  const userRow = ({name, roles}, allRoles) => [
+    showName(name),
+    roles.map((role) => revocable(showName(role), `the role ${showName(role)} from ${showName(name)}`, () => write('auth/user/revoke', {name, role}))),
+    el('div', {class: 'line'},
+      button('Grant role', act(() => grantRole(name, allRoles))),
+      button('New password', act(() => changePassword(name))),
+      button('Delete', act(() => remove('user', name, {name})), {class: 'danger'})),
+  ];
+  const roleRow = ({name: role, perm}) => [
+    showName(role),
+    // The permissions of the role root are built in.
+    role === 'root' ? 'read and write all keys, and administer the cluster'
+      : perm.length === 0 ? el('span', {class: 'quiet'}, 'nothing') : perm.map((permission) => revocable(describe(permission), `"${describe(permission)}" from ${showName(role)}`, () =>
+        write('auth/role/revoke', {role, key: permission.key, range_end: permission.range_end}))),
+    el('div', {class: 'line'},
+      role === 'root' ? null : button('Grant permission', act(() => grantPermission(role))),
+      button('Delete', act(() => remove('role', role, {role})), {class: 'danger'})),
+  ];
+  let known = null;
+  const load = async (stop) => {
+    const {enabled = false, authRevision} = await call('auth/status', {}, {signal: stop, needsLeader: true});
+    // Each user and role costs a request, so they are read only after a change.
+    if (known === null || known.authRevision !== authRevision) {
+      known = {authRevision, ...await directory(stop)};
+    }
+    const {users, roles} = known;
+    const names = (list) => list.map(({name}) => name);
+    return [
       el('div', {class: 'line'},
         enabled ? badge('Authentication is on', 'good') : badge('Authentication is off', 'warning'),
         enabled ? 'Clients must log in.' : 'Every client may do everything.',
         el('span', {class: 'space'}),
         button(enabled ? 'Disable' : 'Enable', act(() => toggle(enabled)), {class: enabled && 'danger'})),
-      el('h2', {}, 'Users'), users.length ? table(['User', 'Roles', ''], userRows) : '',
+      el('h2', {}, 'Users'), users.length ? table(['User', 'Roles', ''], users.map((each) => userRow(each, names(roles))), names(users)) : null,
       el('p', {}, button('New user', act(addUser))),
-      el('h2', {}, 'Roles'), roles.length ? table(['Role', 'May', ''], roleRows) : '',
-      el('p', {}, button('New role', act(addRole))));
+      el('h2', {}, 'Roles'), roles.length ? table(['Role', 'May', ''], roles.map(roleRow), names(roles)) : null,
+      el('p', {}, button('New role', act(addRole))),
+    ];
   };
-  attempt(() => load().catch((error) => {
-    if (!error.denied) {
-      throw error;
-    }
-    place.replaceChildren(quiet('Only users with the role root may view and change users and roles.'));
-  }), () => place.replaceChildren());
-  return el('div', {}, el('h1', {}, 'Access'), place);
+  const {element, refresh} = reading(signal, load, {
+    periodMillis: () => REFRESH_MILLIS,
+    explain: ({denied, message}) => denied ? 'Only users with the role root may view and change users and roles.' : message,
+  });
+  return el('div', {class: 'access'}, el('h1', {}, 'Access'), element);
+}
+
+async function directory(signal) {
+  const options = {signal, needsLeader: true};
+  const [{users = []}, {roles = []}] = await Promise.all(['auth/user/list', 'auth/role/list'].map((path) => call(path, {}, options)));
+  return {
+    users: await Promise.all(users.map(async (name) => ({name, roles: [], ...await call('auth/user/get', {name}, options)}))),
+    roles: await Promise.all(roles.map(async (name) => ({name, perm: [], ...await call('auth/role/get', {role: name}, options)}))),
+  };
 }
 
 function describe({permType = 'READ', key = '', range_end: end = ''}) {
   const from = fromBase64(key);
   const to = fromBase64(end);
-  const kind = {READ: 'read', WRITE: 'write', READWRITE: 'read and write'}[permType];
+  const kind = KINDS[permType];
   if (to.length === 0) {
     return `${kind} ${show(from)}`;
   }
@@ -83,24 +101,35 @@ function toggle(enabled) {
   });
 }
 
+/** The action that adds a user or a role. */
+function adding(kind) {
+  let accepted = null;
+  return (data) => {
+    const name = readName(data.get('name'));
+    if (name !== name.trim() && name !== accepted) {
+      throw new Doubt('the name begins or ends with a space.', () => { accepted = name; });
+    }
+    return write(`auth/${kind}/add`, {...Object.fromEntries(data), name});
+  };
+}
+
 function addUser() {
   return ask('New user', [
     field('Name', {name: 'name', required: true, autocomplete: 'off'}),
     field('Password', {name: 'password', type: 'password', required: true, autocomplete: 'new-password'}),
-  ], 'Add', {act: (data) => write('auth/user/add', Object.fromEntries(data))});
+  ], 'Add', {act: adding('user')});
 }
 
 function addRole() {
-  return ask('New role', [field('Name', {name: 'name', required: true})], 'Add',
-    {act: (data) => write('auth/role/add', Object.fromEntries(data))});
+  return ask('New role', [field('Name', {name: 'name', required: true})], 'Add', {act: adding('role')});
 }
 
 async function changePassword(name) {
-  const changed = await ask(`New password of ${name}`, [
+  const changed = await ask(`New password of ${showName(name)}`, [
     field('Password', {name: 'password', type: 'password', required: true, autocomplete: 'new-password'}),
   ], 'Change', {act: (data) => write('auth/user/changepw', {name, password: data.get('password')})});
   if (changed !== null) {
-    notice(`Changed the password of ${name}.`);
+    notice(`Changed the password of ${showName(name)}.`);
   }
   return changed;
 }
@@ -113,51 +142,64 @@ function privilege(label, name, choices) {
 
 function grantRole(user, roles) {
   // The role root can be granted without having been created.
-  const choices = [...new Set([...roles, 'root'])].map((role) => [role, role]);
-  return ask(`Grant a role to ${user}`, [privilege('Role', 'role', choices)], 'Grant',
+  const choices = [...new Set([...roles, 'root'])].map((role) => [role, showName(role)]);
+  return ask(`Grant a role to ${showName(user)}`, [privilege('Role', 'role', choices)], 'Grant',
     {act: (data) => write('auth/user/grant', {user, role: data.get('role')})});
 }
 
 function grantPermission(name) {
-  let meansAll = false;
-  const act = (data) => {
-    if (data.get('key') === '' && data.has('prefix') && !meansAll) {
-      throw new Doubt('an empty prefix grants all keys.', () => { meansAll = true; });
+  const accepted = new Set();
+  const confirm = (doubt) => {
+    if (!accepted.has(doubt)) {
+      throw new Doubt(doubt, () => accepted.add(doubt));
     }
-    return grant(name, data);
   };
-  return ask(`Grant a permission to ${name}`, [
-    privilege('May', 'type', [['READ', 'read'], ['WRITE', 'write'], ['READWRITE', 'read and write']]),
+  const act = async (data) => {
+    const perm = permissionOf(data);
+    if (data.get('key') === '') {
+      confirm('an empty prefix grants all keys.');
+    }
+    // A role has one permission for a range.
+    const former = (await call('auth/role/get', {role: name}, {needsLeader: true})).perm
+      ?.find(({key, range_end: end = ''}) => key === perm.key && end === perm.range_end);
+    if (former && perm.permType !== 'READWRITE' && perm.permType !== (former.permType ?? 'READ')) {
+      confirm(`the role may ${describe(former)}. This grant replaces that permission, so the role can no longer `
+        + `${perm.permType === 'READ' ? 'write' : 'read'} with it.`);
+    }
+    return write('auth/role/grant', {name, perm});
+  };
+  return ask(`Grant a permission to ${showName(name)}`, [
+    privilege('May', 'type', Object.entries(KINDS)),
     field('Key', {name: 'key', size: 40}),
     el('p', {}, el('label', {}, el('input', {type: 'checkbox', name: 'prefix'}), 'and all keys that begin with it')),
   ], 'Grant', {act});
 }
 
-function grant(name, data) {
+function permissionOf(data) {
   const key = read(data.get('key'));
   const all = data.get('prefix') !== null;
   if (key.length === 0 && !all) {
     throw new Error('enter a key, or choose the prefix option to grant all keys.');
   }
-  return write('auth/role/grant', {name, perm: {
+  return {
     permType: data.get('type'),
     key: toBase64(key.length ? key : ZERO),
     range_end: all ? toBase64(key.length ? endOf(key) : ZERO) : '',
-  }});
+  };
 }
 
 async function holdersOf(role) {
   const {users = []} = await call('auth/user/list', {}, {needsLeader: true});
   const granted = await Promise.all(users.map((name) => call('auth/user/get', {name})));
   const holders = users.filter((_, at) => granted[at].roles?.includes(role));
-  return holders.length ? ` These users lose it: ${holders.join(', ')}.` : ' No user has it.';
+  return holders.length ? ` These users lose it: ${holders.map(showName).join(', ')}.` : ' No user has it.';
 }
 
 async function remove(kind, name, request) {
-  const text = async () => `Delete the ${kind} ${name}?${kind === 'role' ? await holdersOf(name) : ''}`;
+  const text = async () => `Delete the ${kind} ${showName(name)}?${kind === 'role' ? await holdersOf(name) : ''}`;
   const deleted = await ask('Delete', [], 'Delete', {text, act: () => write(`auth/${kind}/delete`, request), danger: true});
   if (deleted !== null) {
-    notice(`Deleted ${name}.`);
+    notice(`Deleted ${showName(name)}.`);
   }
   return deleted;
 }

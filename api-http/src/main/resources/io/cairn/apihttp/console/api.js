@@ -23,12 +23,16 @@ const LOGOUT_MILLIS_MAX = 5000;
 /** The gRPC codes of a request that the store has refused. After any other error, a write may have been applied. */
 const REFUSALS = [3, 5, 6, 7, 8, 9, 11, 12, 16];
 
+/** The gRPC code of a member that is stopping or has no leader. */
+export const UNAVAILABLE = 14;
+
 /** The messages that are exceptions to `REFUSALS`. */
 const REFUSED_AT_ONCE = /^etcdserver: no leader/;
 const FAILED_LATE = /^cairn: (?:too many large responses|the request was executed)/;
 
 const NO_LEADER = 'The member has no leader. If this lasts longer than a few seconds, the Cluster page shows why.';
 const TIMED_OUT = 'The request timed out, and the Cluster page may show why.';
+const TOO_LARGE = 'The request is larger than --max-request-bytes allows.';
 const NO_SESSION = 'Your session had ended. Try again.';
 
 /** Maps the prefix of an error message to the flag that `StoreError` sets and to the message for the user. */
@@ -47,7 +51,21 @@ const ERRORS = {
   'etcdserver: mvcc: required revision has been compacted': ['compacted', 'This revision has been compacted.'],
   'etcdserver: requested lease not found': [null, 'The lease has expired or was revoked.'],
   'etcdserver: mvcc: database space exceeded': [null, 'The storage quota is full. The Cluster page shows what to do.'],
-  'etcdserver: request is too large': [null, 'The request is larger than --max-request-bytes allows.'],
+  'etcdserver: request is too large': [null, TOO_LARGE],
+  'grpc: received message larger than max': [null, TOO_LARGE],
+  'etcdserver: invalid auth management':
+    [null, 'While authentication is on, the user root and the role root must exist, and that user must keep that role.'],
+  'etcdserver: user name already exists': [null, 'A user with this name exists already.'],
+  'etcdserver: role name already exists': [null, 'A role with this name exists already.'],
+  'etcdserver: user name not found': [null, 'The user does not exist.'],
+  'etcdserver: role name not found': [null, 'The role does not exist.'],
+  'etcdserver: duplicate key given in txn request': [null, 'A branch of a transaction may change each key only once.'],
+  'etcdserver: too many operations in txn request': [null, 'The transaction has more rows than --max-txn-ops allows.'],
+  'etcdserver: key not found': [null, 'A key whose lease is to be kept does not exist.'],
+  'etcdserver: too large lease TTL': [null, 'The TTL is too long.'],
+  'etcdserver: mvcc: required revision is a future revision': [null, 'The store has not reached this revision.'],
+  'etcdserver: corrupt cluster': [null, 'An alarm blocks the cluster. The Cluster page shows what to do.'],
+  'etcdserver: server stopped': [null, 'The member is stopping.'],
   'cairn: refused: this member has no record of that undo':
     ['forgotten', 'The member has no record of this undo. It keeps the last few until it restarts, each for the user who started it.'],
   'etcdserver: too many requests': [null, 'The member is overloaded. Try again in a moment.'],
@@ -55,19 +73,21 @@ const ERRORS = {
 };
 
 let loginRequired = false;
+let hasExpired = false;
 
-/** An error that a member returned. It has the flags of `ERRORS`, and `isRefusal` if the request had no effect. */
+/** An error that a member returned. It has the flags of `ERRORS`, `isRefusal` if the request had no effect, and `isOutage`. */
 export class StoreError extends Error {
   constructor({message = '', code, status}) {
     // Strip the gRPC prefix from watch errors.
     const text = message.replace(/^rpc error: code = \w+ desc = /, '');
     const [flag, meaning] = ERRORS[Object.keys(ERRORS).find((start) => text.startsWith(start))] ?? [];
-    super(meaning ?? (text || 'The store gave no reason.'));
+    super(meaning ?? (text.replace(/^(?:etcdserver|cairn|auth|grpc): (?:refused: )?/, '') || 'The store gave no reason.'));
     this.code = code;
     this.isRefusal = REFUSED_AT_ONCE.test(text) || ((REFUSALS.includes(code) || status < 500) && !FAILED_LATE.test(text));
     if (flag) {
       this[flag] = true;
     }
+    this.isOutage = this.leaderless || this.timedOut || code === UNAVAILABLE;
   }
 }
 
@@ -88,6 +108,11 @@ export function needsLogin() {
   return loginRequired;
 }
 
+/** Whether the last session has ended without a logout. */
+export function hasExpiredSession() {
+  return hasExpired;
+}
+
 /** Logs in. The window receives the event `session`, as it does when a session ends, or `stranger` if the user inherits nothing. */
 export async function logIn(name, password) {
   const {token} = await authenticate(NEW_SESSION, {name, password});
@@ -96,6 +121,7 @@ export async function logIn(name, password) {
   sessionStorage.setItem(USER, name);
   sessionStorage.removeItem(UNENDED);
   loginRequired = false;
+  hasExpired = false;
   dispatchEvent(new Event(inherits ? 'session' : 'stranger'));
 }
 
@@ -163,6 +189,7 @@ async function send(member, path, {headers, needsLeader, ...options}) {
   // Keep the session if another member refuses the token (it may have restarted), or if the refusal concerns an earlier
   // session.
   if (error.needsLogin && member === '' && token === sessionStorage.getItem(TOKEN)) {
+    hasExpired ||= token !== null;
     logOut();
   }
   throw error;
@@ -190,7 +217,8 @@ async function connected(operation, message = 'The connection to the member was 
   try {
     return await operation;
   } catch (error) {
-    throw error instanceof TypeError || error.name === 'TimeoutError' ? new Error(message, {cause: error}) : error;
+    const isOutage = error instanceof TypeError || error.name === 'TimeoutError';
+    throw isOutage ? Object.assign(new Error(message, {cause: error}), {isOutage}) : error;
   }
 }
 
@@ -223,10 +251,12 @@ export function write(path, body) {
   return writing((signal) => call(path, body, {signal, bytesMax: Infinity, needsLeader: true}));
 }
 
-/** Gets `/console/api/<path>`, which serves what etcd's API lacks. */
+/** Gets `/console/api/<path>`, which serves what etcd's API lacks. An integer that a number would round arrives as a string. */
 export async function get(path, parameters, {member = '', ...options} = {}) {
   const response = await send(member, `/console/api/${path}?${new URLSearchParams(parameters)}`, options);
-  return parsed(await connected(response.text()), response);
+  const json = await connected(response.text());
+  const exact = (token) => /^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token)) ? `"${token}"` : token;
+  return parsed(json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|[\d.eE+-]+/g, exact), response);
 }
 
 /** Asks the member one of the questions that `cairnutl` asks, such as `Top`. */
@@ -291,10 +321,49 @@ function lastCharacter(bytes) {
   return at;
 }
 
+/**
+ * The lines that a WebSocket receives; null if it cannot be opened. Browsers allow all tabs together six connections of HTTP/1.1
+ * to a host, and WebSockets do not count among them.
+ */
+function overWebSocket(path, body, signal) {
+  const token = sessionStorage.getItem(TOKEN);
+  const socket = new WebSocket(`${location.origin.replace('http', 'ws')}/v3/${path}`, token ? ['Bearer', token] : []);
+  const {promise, resolve} = Promise.withResolvers();
+  const ended = new AbortController();
+  const end = () => {
+    ended.abort();
+    socket.close();
+    resolve(null);
+  };
+  const lines = new ReadableStream({
+    start(queue) {
+      const on = (target, type, listener) => target.addEventListener(type, listener, {signal: ended.signal});
+      const close = () => {
+        end();
+        queue.close();
+      };
+      on(socket, 'open', () => {
+        socket.send(body);
+        resolve(lines);
+      });
+      on(socket, 'message', ({data}) => queue.enqueue(data + '\n'));
+      on(socket, 'close', close);
+      on(signal, 'abort', close);
+    },
+    cancel: end,
+  });
+  return promise;
+}
+
 /** Sends the requests of a streaming call, and yields its results until it is aborted. Throws if the stream ends earlier. */
 export async function* stream(path, requests, signal) {
-  const response = await post('', path, requests.map((request) => JSON.stringify(request)).join('\n'), signal);
-  const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+  // A WebSocket hides why it has failed, and browsers delay the next one after each failure.
+  await get('member', {}, {signal});
+  signal.throwIfAborted();
+  const body = requests.map((request) => JSON.stringify(request)).join('\n');
+  // Many proxies pass on no WebSockets by default.
+  const text = await overWebSocket(path, body, signal) ?? (await post('', path, body, signal)).body.pipeThrough(new TextDecoderStream());
+  const reader = text.getReader();
   let rest = '';
   try {
     for (let part = await connected(reader.read()); !part.done; part = await connected(reader.read())) {

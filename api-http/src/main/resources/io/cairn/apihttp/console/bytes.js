@@ -59,8 +59,8 @@ export function asText(bytes) {
   }
 }
 
-/** Line breaks, control characters and directional marks. They are invisible, or a single-line input drops them. */
-const UNSEEN = /[\u0000-\u001f\u007f-\u009f\u061c\u200b\u200e\u200f\u2028-\u202e\u2060-\u2069\ufeff]/g;
+/** Line breaks, control characters, directional marks, and spaces at the ends. They are invisible, or a single-line input drops them. */
+const UNSEEN = /[\u0000-\u001f\u007f-\u009f\u061c\u200b\u200e\u200f\u2028-\u202e\u2060-\u2069\ufeff]|^\s|\s$/g;
 
 /**
  * Formats bytes as one line that the user can read and type, with `\xNN` for other bytes and invisible characters.
@@ -86,6 +86,16 @@ export function read(text) {
     part === '\\\\' ? Uint8Array.of(0x5c)
       : /^\\x[0-9a-fA-F]{2}$/.test(part) ? Uint8Array.of(parseInt(part.slice(2), 16))
         : encoder.encode(part)));
+}
+
+/** Like `show`, for a string such as the name of a user. */
+export function showName(name) {
+  return show(encoder.encode(name));
+}
+
+/** The inverse of `showName`. */
+export function readName(text) {
+  return new TextDecoder('utf-8', {ignoreBOM: true}).decode(read(text));
 }
 
 /** The first key after all keys that begin with `prefix`; `ZERO` if there is none. */

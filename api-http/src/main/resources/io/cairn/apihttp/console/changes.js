@@ -1,9 +1,9 @@
 // The Changes page, which shows writes as they happen.
 
 import {addressOf, go, here, keyLink, remember} from './address.js';
-import {StoreError, stream, user} from './api.js';
+import {StoreError, stream, UNAVAILABLE, user} from './api.js';
 import {asText, fromBase64, read} from './bytes.js';
-import {counted, number} from './format.js';
+import {clock, counted, number, parseRevision} from './format.js';
 import {latest} from './monitor.js';
 import {badge, button, el, form, pause, row, table, update} from './page.js';
 import {isRestricted, prefixRange, readable, wire} from './ranges.js';
@@ -18,9 +18,6 @@ const PREVIEW_CHARS = 300;
 /** The number of Base64 characters decoded for a preview. It is a multiple of four. */
 const PREVIEW_BASE64 = 2000;
 
-/** The gRPC code of a member that is stopping or has no leader. */
-const UNAVAILABLE = 14;
-
 /** The option `from` of the URL is the revision of the oldest row, so that the page can show its rows again. */
 export function changesPage(address, signal) {
   const changes = table(HEADINGS, []);
@@ -33,7 +30,7 @@ export function changesPage(address, signal) {
     isPaused = !isPaused;
     hold.textContent = isPaused ? 'Resume' : 'Pause';
   });
-  const from = /^\d{1,18}$/.test(here().options.from) ? BigInt(here().options.from) : 0n;
+  const from = BigInt(parseRevision(here().options.from ?? '') ?? 0);
   let arrived = [];
   let count = 0;
   let scope = '';
@@ -62,7 +59,7 @@ export function changesPage(address, signal) {
         remember(signal, {from: revision});
       },
       changed: (events, liveFrom) => {
-        const now = new Date().toLocaleTimeString();
+        const now = clock(Date.now());
         count += events.length;
         const timed = events.slice(-ROWS_MAX).map((event) => ({...event, time: BigInt(event.kv.mod_revision) < liveFrom ? 'earlier' : now}));
         arrived = [...arrived, ...timed].slice(-ROWS_MAX);
@@ -79,9 +76,10 @@ export function changesPage(address, signal) {
         remember(signal, {from: list.lastElementChild.cells[1].textContent});
       }
     }
-    const own = latest()?.own;
-    update(status, obstacle || [progress(),
-      own && !own.leader ? el('div', {class: 'bad'}, 'This member has no leader, so it receives no changes. The Cluster page shows why.') : null]);
+    const {own, failure} = latest() ?? {};
+    const silence = failure ? 'The member does not respond, so changes may be missing.'
+      : own && !own.leader ? 'This member has no leader, so it receives no changes. The Cluster page shows why.' : null;
+    update(status, obstacle || [progress(), silence && el('div', {class: 'bad'}, silence)]);
   }, RENDER_MILLIS);
   signal.addEventListener('abort', () => clearInterval(timer));
   start().catch((error) => {

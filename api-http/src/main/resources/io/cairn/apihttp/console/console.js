@@ -3,6 +3,7 @@
 import {accessPage} from './access.js';
 import {arrive, go, here} from './address.js';
 import {checkAuthentication, endSession, logOut, needsLogin, user} from './api.js';
+import {showName} from './bytes.js';
 import {changesPage} from './changes.js';
 import {diagnose, verdict} from './diagnosis.js';
 import {ask, closeIdleDialogs, hasBusyDialog, showDialogs} from './dialog.js';
@@ -13,7 +14,7 @@ import {loginPage} from './login.js';
 import {forgetCluster, latest, refresh} from './monitor.js';
 import {overviewPage} from './overview.js';
 import {disown, dropForeignAddress, turn} from './owner.js';
-import {badge, dropComplaint, el, notice, owned, update} from './page.js';
+import {badge, complainsOfOutage, dropComplaint, el, notice, owned, update} from './page.js';
 import {hasUnsentTransaction, transactionPage} from './transaction.js';
 import {undoPage} from './undo.js';
 
@@ -33,7 +34,7 @@ const links = Object.entries(PAGES).map(([page, [label]]) => el('a', {
   // A link to the current URL fires no `hashchange` event, but the user expects the page to reload.
   onclick: ({currentTarget}) => currentTarget.hash === location.hash && go(location.hash),
 }, label));
-const view = document.getElementById('view');
+const [view, health, session] = ['view', 'health', 'session'].map((id) => document.getElementById(id));
 let left = new AbortController();
 let showsLogin = false;
 const loadedInTurn = turn();
@@ -107,13 +108,13 @@ function showSession() {
       await forgetUser(ending);
     }
   };
-  update(document.getElementById('session'), user() === null ? '' : el('button', {onclick: leave}, `Log out ${user()}`));
+  update(session, user() === null ? '' : el('button', {onclick: leave}, `Log out ${showName(user())}`));
 }
 
 function showHealth() {
   const state = latest();
   const {tone, label} = state ? verdict(diagnose(state)) : {};
-  update(document.getElementById('health'), state ? el('a', {href: '#cluster'}, badge(label, tone)) : '');
+  update(health, state ? el('a', {href: '#cluster'}, badge(label, tone)) : '');
 }
 
 addEventListener('hashchange', () => {
@@ -138,6 +139,11 @@ addEventListener('cluster', () => {
   showHealth();
   if (showsLogin) {
     checkAuthentication();
+  }
+});
+addEventListener('recovered', () => {
+  if (complainsOfOutage()) {
+    show();
   }
 });
 document.querySelector('.skip').addEventListener('click', (event) => {

@@ -130,7 +130,7 @@ export function isFull(own) {
 
 /** Names what fills the store, and the remedy that fits. */
 function freeSpace({own, contents}, lastStep) {
-  const {total, largest = []} = contents?.found ?? {};
+  const {total, largest = []} = contents ?? {};
   // The deepest entry that still holds most of the largest one says the most.
   const cause = largest.reduce((outer, inner) => startsWith(inner.key, outer.key) && 2 * inner.amount > largest[0].amount ? inner : outer, largest[0]);
   const all = total?.bytes + total?.history;
@@ -142,6 +142,21 @@ function freeSpace({own, contents}, lastStep) {
         `If you need all the data, restart the members one at a time with a larger --quota-backend-bytes instead. ${lastStep}`,
     commands: [etcdctl(`compact --physical ${own.header.revision} --command-timeout=10m`)],
     links: [...cause ? [[show(cause.key), keyAddress(cause.key)]] : [], ['Find the largest folders', '#keys']],
+  };
+}
+
+/** A full store raises the alarm, but only the user clears it. */
+function noSpace(state, where) {
+  const measured = state.members.filter(({status}) => status);
+  const fullest = Math.max(0, ...measured.map(({status}) => quotaUsed(status)));
+  const unknown = state.members.filter(({status}) => !status);
+  return fullest >= QUOTA_WARNING ? {
+    title: `The storage quota is full on ${where}: the cluster accepts only reads and deletions`,
+    ...freeSpace(state, 'Then clear the alarm.'),
+  } : {
+    title: 'The alarm NOSPACE is still raised: the cluster accepts only reads and deletions',
+    remedy: `There is space again: ${percent(fullest)} of the quota is in use`
+      + `${unknown.length ? `, though this browser cannot check ${names(unknown)}` : ''}. Clear the alarm.`,
   };
 }
 
@@ -175,11 +190,7 @@ function alarms(state) {
           + 'with --force-new-cluster. Do not just clear the alarm, or the members serve different data.',
       };
     }
-    return alarm === 'NOSPACE' ? {
-      ...problem,
-      title: `The storage quota is full on ${where}: the cluster accepts only reads and deletions`,
-      ...freeSpace(state, 'Then clear the alarm.'),
-    } : {
+    return alarm === 'NOSPACE' ? {...problem, ...noSpace(state, where)} : {
       ...problem,
       title: alarm === 'CORRUPT' ? `The data of ${where} differs from that of the other members`
         : `The alarm ${alarm} is raised on ${where}`,

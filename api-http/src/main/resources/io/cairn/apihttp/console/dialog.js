@@ -16,7 +16,8 @@ export class Doubt extends Error {
 /**
  * Shows a dialog. If the action fails, the dialog shows the outcome and stays open.
  * @param text what the user should know before confirming. A function reads it from the store, and does so again before the action
- * @param act receives the form's data
+ * @param act receives the form's data, and a function to call if it finds the text outdated. That is null if the user has
+ *     accepted any state
  * @param failed what to say of an action that was not done
  * @param danger whether the action destroys something
  * @returns the result of the action, or null if the user cancelled
@@ -57,11 +58,16 @@ export async function ask(title, fields, confirm, {text = '', act, failed, dange
       input.readOnly = running;
     });
   };
-  const restate = async () => {
+  // Facts that never hold still must not make the action impossible.
+  let changes = 0;
+  const restate = async (isOutdated) => {
     const now = await text();
-    if (now !== statement.textContent) {
+    if (isOutdated || now !== statement.textContent) {
       statement.textContent = now;
-      throw new Doubt('the facts have changed. Read the text again.');
+      const acceptsAny = ++changes > 1;
+      throw Object.assign(new Doubt(acceptsAny
+        ? 'the facts keep changing. If you go on, the action applies to whatever is there at that moment.'
+        : 'the facts have changed. Read the text again.'), {acceptsAny});
     }
   };
   const submit = async () => {
@@ -73,10 +79,11 @@ export async function ask(title, fields, confirm, {text = '', act, failed, dange
     setRunning(true);
     try {
       insisted?.accept?.();
-      if (typeof text === 'function' && !insisted) {
-        await restate();
+      const isChecked = typeof text === 'function' && !insisted?.acceptsAny;
+      if (isChecked) {
+        await restate(false);
       }
-      result = await act(new FormData(form));
+      result = await act(new FormData(form), isChecked ? () => restate(true) : null);
       dialog.close();
     } catch (error) {
       say(outcomeOf(error, confirmed, failed));

@@ -5,6 +5,7 @@ import {asText, fromBase64, read as typed, show, toBase64} from './bytes.js';
 import {ask, Doubt} from './dialog.js';
 import {hexId, parseDuration} from './format.js';
 import {el, field, notice} from './page.js';
+import {isWriteOnly} from './ranges.js';
 import {change, completed} from './store.js';
 import {forms, view, withLineEndsOf} from './value.js';
 
@@ -27,6 +28,7 @@ export async function editKey(kv, key, done) {
   const before = kv === null ? '' : asText(kv.value);
   let seen = {key, changed: kv?.changed ?? '0', lease: kv?.lease ?? '0'};
   let acceptedText = null;
+  let uncheckedKey = null;
   const theirs = el('div');
   const fields = [
     field('Key', {name: 'key', value: show(key), required: true, readonly: kv !== null, class: 'key', autocomplete: 'off'}),
@@ -42,9 +44,18 @@ export async function editKey(kv, key, done) {
     if (wantsJson && text !== acceptedText && jsonError(text) !== null) {
       throw new Doubt(`the value is not valid JSON. ${jsonError(text)}`, () => { acceptedText = text; });
     }
+    const bytes = new TextEncoder().encode(text);
+    if (kv === null && await isWriteOnly(target)) {
+      if (show(target) !== uncheckedKey) {
+        throw new Doubt(`you may write ${show(target)}, but not read it, so the console cannot check whether it exists. `
+          + 'Saving replaces any value and lease that it has.', () => { uncheckedKey = show(target); });
+      }
+      const overwrite = async (id) => ({succeeded: Boolean(await write('kv/put', {key: toBase64(target), value: toBase64(bytes), lease: id}))});
+      return {target, isUnreadable: true, ...await (ttl ? withNewLease(ttl, overwrite) : overwrite('0'))};
+    }
     const {changed, lease: kept} = show(target) === show(seen.key) ? seen : {changed: '0', lease: '0'};
     const lease = ttl === 0 ? '0' : kept;
-    const store = (id) => put(target, changed, new TextEncoder().encode(text), id);
+    const store = (id) => put(target, changed, bytes, id);
     const {succeeded, current, isSame} = await (ttl ? withNewLease(ttl, store) : store(lease));
     const currentLease = current?.lease ?? '0';
     if (succeeded || (isSame && (ttl ? currentLease !== kept : currentLease === lease))) {
@@ -57,7 +68,9 @@ export async function editKey(kv, key, done) {
   const result = await ask(kv === null ? 'New key' : 'Edit', fields, 'Save', {act, failed: 'Not saved'});
   if (result !== null) {
     notice(result.succeeded ? `Saved ${show(result.target)}.` : `${show(result.target)} has this value already.`);
-    await done(result.target);
+    if (!result.isUnreadable) {
+      await done(result.target);
+    }
   }
 }
 

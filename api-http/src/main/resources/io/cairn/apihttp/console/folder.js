@@ -1,12 +1,13 @@
 // The summary of a folder: its size, the entries that take the most space and writes, and the actions on all of its keys.
 
 import {addressOf, go, keyAddress, keyLink} from './address.js';
-import {user, write} from './api.js';
-import {show} from './bytes.js';
+import {call, user, write} from './api.js';
+import {read, show} from './bytes.js';
 import {ask} from './dialog.js';
 import {counted, percent, size} from './format.js';
 import {bar, button, download, el, field, notice, quiet} from './page.js';
 import {isRestricted, prefixRange, readable, wire} from './ranges.js';
+import {reading} from './reading.js';
 import {countKeys, footprint} from './sizes.js';
 import {nameOffset, snapshot} from './store.js';
 
@@ -15,15 +16,14 @@ const DOWNLOAD_BYTES_MAX = 64 << 20;
 const DOWNLOAD_KEYS_MAX = 100000;
 const DOWNLOAD_PAGE_BYTES = 400000;
 
-export function folderView(folder, separator, signal) {
-  const summary = el('div', {}, quiet('Measuring …'));
-  summarize(folder, separator, signal).then(
-    (elements) => summary.replaceChildren(...elements),
-    (error) => summary.replaceChildren(el('p', {class: 'bad'}, `The folder cannot be measured. ${error.message}`)));
-  return el('div', {}, el('h1', {class: folder.length ? 'key' : ''}, show(folder) || 'All keys'), summary);
+/** `closed` ends with this view. A download goes on until the page is `left`. */
+export function folderView(folder, separator, closed, left) {
+  const summary = reading(closed, (signal) => summarize(folder, separator, signal, left),
+    {waiting: 'Measuring …', explain: ({message}) => `The folder cannot be measured. ${message}`});
+  return el('div', {}, el('h1', {class: folder.length ? 'key' : ''}, show(folder) || 'All keys'), summary.element);
 }
 
-async function summarize(folder, separator, signal) {
+async function summarize(folder, separator, signal, left) {
   const ranges = await readable(prefixRange(folder));
   const {total, largest, rewritten} = await footprint(ranges, nameOffset(folder), separator, {signal});
   const undo = total.records > 0 ? button('Undo changes', () => go(addressOf('undo', show(folder)))) : '';
@@ -38,7 +38,7 @@ async function summarize(folder, separator, signal) {
       `, ${size(total.bytes)}, and ${size(total.history)} of history`),
     el('div', {class: 'line'},
       button('Watch', () => go(addressOf('changes', show(folder)))),
-      button('Download', () => downloadFolder(folder, ranges, total, signal)),
+      button('Download', () => downloadFolder(folder, ranges, total, left)),
       undo,
       el('span', {class: 'space'}),
       folder.length ? button('Delete folder', () => deleteFolder(folder, separator, ranges), {class: 'danger'}) : null),
@@ -79,18 +79,35 @@ async function downloadFolder(folder, ranges, total, signal) {
 
 async function deleteFolder(folder, separator, ranges) {
   const name = show(folder);
-  const act = (data) => {
-    if (data.get('folder') !== name) {
+  const all = wire(prefixRange(folder));
+  const restricted = isRestricted(ranges, prefixRange(folder));
+  let countedAt;
+  const text = async () => {
+    let count;
+    if (restricted) {
+      count = `${counted(await countKeys(ranges), 'key')}, and any that you may not read`;
+    } else {
+      const found = await call('kv/range', {...all, count_only: true}, {needsLeader: true});
+      count = counted(Number(found.count ?? 0), 'key');
+      countedAt = BigInt(found.header.revision);
+    }
+    return `This deletes every key that begins with ${name}: ${count}. Type the name of the folder to confirm.`;
+  };
+  const act = async (data, outdated) => {
+    if (show(read(data.get('folder'))) !== name) {
       throw new Error(`type ${name} to confirm.`);
     }
-    return write('kv/deleterange', wire(prefixRange(folder)));
+    if (restricted || outdated === null) {
+      return write('kv/deleterange', all);
+    }
+    const {succeeded, responses} = await write('kv/txn', {
+      compare: [{...all, target: 'CREATE', result: 'LESS', create_revision: String(countedAt + 1n)}],
+      success: [{request_delete_range: all}],
+    });
+    return succeeded ? responses[0].response_delete_range : outdated();
   };
-  const response = await ask('Delete folder', [field('Folder', {name: 'folder', required: true, autocomplete: 'off'})], 'Delete', {
-    text: async () => `This deletes every key that begins with ${name}: ${counted(await countKeys(ranges), 'key')}`
-      + `${isRestricted(ranges, prefixRange(folder)) ? ', and any that you may not read' : ''}. Type the name of the folder to confirm.`,
-    act,
-    danger: true,
-  });
+  const response = await ask('Delete folder', [field('Folder', {name: 'folder', required: true, autocomplete: 'off'})], 'Delete',
+    {text, act, danger: true});
   if (response !== null) {
     const cut = folder.lastIndexOf(separator, -2);
     go(keyAddress(folder.slice(0, cut > 0 ? cut + 1 : 0)));

@@ -1,21 +1,25 @@
 // One key: its metadata, its value in several forms, and its history.
 
 import {call, inspect} from './api.js';
-import {asText, show} from './bytes.js';
+import {asText, show, toBase64} from './bytes.js';
 import {deleteKey, editKey, restoreKey} from './edit.js';
 import {duration, hexId, size, timeOf} from './format.js';
 import {kubernetes} from './kubernetes.js';
+import {describeLease, revokeLease} from './leases.js';
 import {attempt, badge, button, copy, download, el, facts, quiet} from './page.js';
-import {completed, deletedVersion, versions} from './store.js';
+import {reading} from './reading.js';
+import {completed, deletedVersion, read, versions} from './store.js';
 import {difference, forms, view} from './value.js';
 
 const VERSIONS_AT_ONCE = 20;
+const CHECK_MILLIS = 3000;
 
 /**
  * @param page has the functions that `open` a key, note the tab that it is `showing`, and show a key that has `changed`
  * @param first the name of the tab to show
+ * @param signal ends when the key is no longer shown
  */
-export function keyView(kv, page, first) {
+export function keyView(kv, page, first, signal) {
   const shown = el('div');
   const tab = (name, select) => el('button', {
     'aria-pressed': 'false',
@@ -32,17 +36,26 @@ export function keyView(kv, page, first) {
   (tabs.find(({textContent}) => textContent === first) ?? tabs[0]).click();
   const object = kubernetes(kv.value);
   const text = kv.rest ? null : asText(kv.value);
+  // The editor begins with the current value, however long the key has been shown.
+  const edit = async () => {
+    const now = await read(kv.key, undefined, {whole: true});
+    if (now?.changed !== kv.changed) {
+      await page.changed(kv.key, now === null);
+    }
+    if (now !== null && asText(now.value) !== null) {
+      await editKey(now, kv.key, page.changed);
+    }
+  };
   return [
-    el('h1', {class: 'key'}, show(kv.key)),
     facts([
       ...(object ? [['Kind', object.kind], ['Name', object.name]] : []),
       ['Size', size(kv.value.length + kv.rest)],
       ['Changed', `at revision ${kv.changed}, version ${kv.version}`],
       ['Created', `at revision ${kv.created}`],
-      ...(kv.lease === '0' ? [] : [['Expires', expiry(kv.lease)]]),
+      ...(kv.lease === '0' ? [] : [['Expires', expiry(kv, page, signal)]]),
     ]),
     el('div', {class: 'line'},
-      text === null ? null : button('Edit', () => editKey(kv, kv.key, page.changed)),
+      text === null ? null : button('Edit', edit),
       button('Copy key', () => copy(show(kv.key), 'the key')),
       text === null ? null : button('Copy value', () => copy(text, 'the value')),
       button('Download', async () => download(show(kv.key).split('/').at(-1) || 'value', [(await completed(kv)).value])),
@@ -55,12 +68,25 @@ export function keyView(kv, page, first) {
   ];
 }
 
-function expiry(lease) {
-  const place = el('span', {}, `with lease ${hexId(lease)}`);
-  call('lease/timetolive', {ID: lease}, {needsLeader: true}).then(
-    ({TTL = 0}) => place.prepend(`in ${duration(Number(TTL))} unless renewed, `),
-    (error) => place.setAttribute('title', error.message));
-  return place;
+/** Says so when a key differs from `kv`, which is null if it did not exist. Replacing the value would disturb its reader. */
+export function changeMark(key, kv, page, signal) {
+  const check = async (stop) => {
+    const {kvs: [now] = []} = await call('kv/range', {key: toBase64(key), keys_only: true}, {signal: stop, needsLeader: true});
+    return now?.mod_revision === kv?.changed ? null : el('p', {class: 'line bad'},
+      `Not current: this key has been ${!now ? 'deleted' : kv ? 'changed' : 'created'} since you opened it.`,
+      button('Show its current state', () => page.changed(key, !now || !kv), {class: 'small'}));
+  };
+  return reading(signal, check, {periodMillis: () => CHECK_MILLIS, waiting: '', explain: ({message}) => `This may not be current. ${message}`}).element;
+}
+
+function expiry({key, lease}, page, signal) {
+  const revoke = async () => await revokeLease(lease) && page.changed(key, true);
+  const load = async (stop) => {
+    const {left} = await describeLease(lease, stop, {withKeys: false});
+    return left < 0 ? `Lease ${hexId(lease)} has ended.`
+      : [`in ${duration(left)} unless renewed, `, `with lease ${hexId(lease)} `, button('Revoke', revoke, {class: 'small danger'})];
+  };
+  return reading(signal, load, {periodMillis: () => CHECK_MILLIS, waiting: ''}).element;
 }
 
 /** Shows the history of a key that does not exist, if it has one. */

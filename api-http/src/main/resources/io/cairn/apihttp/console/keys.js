@@ -6,7 +6,7 @@ import {read as typed, show} from './bytes.js';
 import {editKey} from './edit.js';
 import {folderView} from './folder.js';
 import {counted} from './format.js';
-import {keyView, showDeleted} from './key.js';
+import {changeMark, keyView, showDeleted} from './key.js';
 import {keyList} from './list.js';
 import {attempt, button, el, notice, quiet} from './page.js';
 import {entries, nameOffset, read, search} from './store.js';
@@ -29,18 +29,22 @@ export function keysPage(address, signal) {
   }, signal);
   const split = el('div', {class: 'split'}, el('section', {class: 'panel folder', 'aria-label': 'Folder'}, list.elements), detail);
   let openings = 0;
+  let shown = new AbortController();
 
+  /** Returns a signal that ends with the next choice. */
   const choose = (key, view) => {
+    shown.abort();
+    shown = new AbortController();
     list.mark(key);
     split.classList.toggle('opened', key !== null);
     const isElsewhere = key !== null && show(folderOf(key, separator)) !== show(folder);
     remember(signal, {view, exact: key?.at(-1) === separator, in: isElsewhere && show(folder), top: isElsewhere && folder.length === 0},
       {subject: show(key ?? folder), isStep: openings > 1});
+    return AbortSignal.any([signal, shown.signal]);
   };
   const showFolder = () => {
     openings++;
-    choose(null);
-    detail.replaceChildren(folderView(folder, separator, signal));
+    detail.replaceChildren(folderView(folder, separator, choose(null), signal));
   };
   const open = async (key, {whole = false, view} = {}) => {
     const mine = ++openings;
@@ -48,11 +52,13 @@ export function keysPage(address, signal) {
     if (mine !== openings) {
       return; // The user has chosen something else in the meantime.
     }
-    choose(key, view);
+    const closed = choose(key, view);
     const past = el('div');
     detail.replaceChildren(
       button('Back to the folder', showFolder, {class: 'back'}),
-      ...(kv === null ? [el('h1', {class: 'key'}, show(key)), quiet('This key does not exist.'), past] : keyView(kv, page, view)));
+      el('h1', {class: 'key'}, show(key)),
+      changeMark(key, kv, page, closed),
+      ...(kv === null ? [quiet('This key does not exist.'), past] : keyView(kv, page, view, closed)));
     if (detail.getBoundingClientRect().top < 0) {
       scrollTo(0, 0);
     }

@@ -4,6 +4,7 @@ import {keyAddress} from './address.js';
 import {compare} from './bytes.js';
 import {counted, number, size} from './format.js';
 import {button, complain, el, quiet} from './page.js';
+import {asOf} from './reading.js';
 import {KEY_BYTES_MAX, sizesOf} from './sizes.js';
 
 const SHOWN_AT_ONCE = 200;
@@ -19,6 +20,7 @@ const LISTED_MAX = 2000;
 export function keyList(open, signal) {
   const list = el('ul', {class: 'list', onkeydown: move, onfocusin: ({target}) => makeTabStop(list, target)});
   const dropped = el('div', {class: 'line'});
+  const age = el('div');
   const footer = el('div', {class: 'line'});
   const progress = el('span', {class: 'quiet'});
   const entryOf = new WeakMap();
@@ -75,7 +77,7 @@ export function keyList(open, signal) {
     }
   };
   return {
-    elements: [dropped, list, footer],
+    elements: [dropped, age, list, footer],
     /** Replaces the entries with those that `load(signal)` yields. The options are their `label` and the text for `empty`. */
     fill(load, options) {
       running?.abort();
@@ -85,6 +87,7 @@ export function keyList(open, signal) {
       dropped.replaceChildren();
       appended = 0;
       const reload = () => this.fill(load, options);
+      age.replaceChildren(asOf(Date.now(), reload));
       return next(load(AbortSignal.any([signal, running.signal])), running, {...options, reload, restart: button('Go to the beginning', reload)});
     },
     mark(key) {
@@ -123,7 +126,7 @@ function measurer(entryOf, signal) {
     changes.forEach(({target, isIntersecting}) => isIntersecting ? visible.add(target) : visible.delete(target));
     if (!measuring) {
       measuring = true;
-      measure().catch((error) => signal.aborted || complain(`Sizes are not shown. ${error.message}`)).finally(() => {
+      measure().catch((error) => signal.aborted || complain({...error, message: `Sizes are not shown. ${error.message}`})).finally(() => {
         measuring = false;
       });
     }

@@ -1,9 +1,10 @@
 // The Load page: the busiest clients, prefixes and keys of the cluster, and the watchers that lag.
 import {choice, keyLink, remember} from './address.js';
 import {inspect} from './api.js';
-import {fromBase64, show} from './bytes.js';
+import {fromBase64, showName} from './bytes.js';
 import {counted, duration, latency, number, percent, size} from './format.js';
-import {bar, el, quiet, table, update} from './page.js';
+import {bar, el, quiet, table} from './page.js';
+import {reading} from './reading.js';
 
 const REFRESH_MILLIS = 3000;
 const ROWS = 6;
@@ -13,27 +14,23 @@ const ORDERS = {Bytes: 'bytes', Requests: 'requests', Time: 'nanos'};
 const PERIODS = {'1 minute': 60, '5 minutes': 300, '10 seconds': 10};
 
 export function loadPage(_, signal) {
-  const place = el('div', {class: 'load'}, quiet('Loading …'));
   const choose = (option) => {
     remember(signal, option);
     refresh();
   };
   const order = choice('order', Object.keys(ORDERS), choose);
   const period = choice('period', Object.keys(PERIODS), choose);
-  const refresh = async () => {
+  const load = async (stop) => {
     const chosen = order.value;
-    try {
-      update(place, render(await inspect('Top', {seconds: PERIODS[period.value], order: chosen.toUpperCase(), limit: ROWS}, {signal}), chosen));
-    } catch (error) {
-      update(place, error.denied ? quiet('Only users with the role root may see the load.') : el('p', {class: 'bad'}, error.message));
-    }
+    return render(await inspect('Top', {seconds: PERIODS[period.value], order: chosen.toUpperCase(), limit: ROWS}, {signal: stop}), chosen);
   };
-  const timer = setInterval(() => document.hidden || refresh(), REFRESH_MILLIS);
-  signal.addEventListener('abort', () => clearInterval(timer));
-  refresh();
-  return el('div', {},
+  const {element, refresh} = reading(signal, load, {
+    periodMillis: () => REFRESH_MILLIS,
+    explain: ({denied, message}) => denied ? 'Only users with the role root may see the load.' : message,
+  });
+  return el('div', {class: 'load'},
       el('div', {class: 'line'}, el('h1', {}, 'Load'), el('span', {class: 'space'}), el('label', {}, 'Last', period), el('label', {}, 'Sort by', order)),
-      place);
+      element);
 }
 
 function render(load, order) {
@@ -61,7 +58,7 @@ function render(load, order) {
 }
 
 function client({user, address}) {
-  return el('span', {class: 'key'}, user && `${show(new TextEncoder().encode(user))}@`, address || 'local socket');
+  return el('span', {class: 'key'}, user && `${showName(user)}@`, address || 'local socket');
 }
 
 function key(row, otherwise) {

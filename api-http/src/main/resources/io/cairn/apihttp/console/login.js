@@ -1,6 +1,7 @@
 // The login page.
 
-import {hasUnendedSession, logIn} from './api.js';
+import {hasExpiredSession, hasUnendedSession, logIn} from './api.js';
+import {readName} from './bytes.js';
 import {absence} from './diagnosis.js';
 import {hasBusyDialog} from './dialog.js';
 import {outage} from './monitor.js';
@@ -9,6 +10,8 @@ import {hasUnsentTransaction} from './transaction.js';
 
 const UNENDED = 'This tab has discarded its token, but the cluster has not confirmed the logout. A copy of the token may work until it expires, '
   + 'or until the password is changed.';
+
+const EXPIRED = ' Your session has ended, because it has expired, the member has restarted, or the password has changed.';
 
 function outageView(signal) {
   const view = el('div', {class: 'health', 'aria-live': 'polite'});
@@ -27,7 +30,7 @@ export function loginPage(_, signal) {
   const message = el('p', {class: 'bad', role: 'alert'}, hasUnendedSession() ? UNENDED : '');
   const send = (data) => {
     message.textContent = '';
-    return logIn(data.get('name'), data.get('password')).catch((error) => {
+    return logIn(readName(data.get('name')), data.get('password')).catch((error) => {
       message.textContent = error.leaderless || error.timedOut
         ? 'This member has no leader, so it cannot verify passwords. Start the members that are down, then log in.'
         : error.message;
@@ -35,7 +38,7 @@ export function loginPage(_, signal) {
   };
   return form(send, {class: 'panel login'},
     el('h1', {}, 'Log in'),
-    quiet('This cluster requires authentication.',
+    quiet('This cluster requires authentication.', hasExpiredSession() ? EXPIRED : '',
       hasBusyDialog() || hasUnsentTransaction() ? ' Unsaved text returns if its user logs in, and is discarded if another does.' : ''),
     outageView(signal),
     field('User', {name: 'name', required: true, autocomplete: 'username', autocapitalize: 'none'}),

@@ -1,10 +1,11 @@
 // Polls the members while the tab is visible, and keeps the history for the charts. The window receives the event `cluster`
-// after each poll.
+// after each poll, and `recovered` when the member responds and has a leader again.
 
 import {call, get, needsLogin, StoreError} from './api.js';
 import {isFull, QUOTA_WARNING, quotaUsed} from './diagnosis.js';
 import {hexId} from './format.js';
 import {count, mean, rates, scrape, sum} from './metrics.js';
+import {pause} from './page.js';
 import {prefixRange} from './ranges.js';
 import {footprint} from './sizes.js';
 
@@ -15,8 +16,8 @@ const TIMEOUT_MILLIS = 2000;
 export const HISTORY_MILLIS = 10 * 60000;
 const HISTORY = 'cairn-history';
 
-/** Listing the members needs a login, and a login needs a majority. So a new tab uses the names that an earlier one has seen. */
-const NAMES = 'cairn-member-names';
+/** An older result is not shown. It is left from before the tab was hidden, or the computer slept. */
+const STATE_AGE_MILLIS_MAX = 10000;
 
 /** Older scrapes are discarded, because they would average the rates over the time in which the tab was hidden. */
 const SCRAPE_AGE_MILLIS_MAX = 15000;
@@ -24,9 +25,14 @@ const SCRAPE_AGE_MILLIS_MAX = 15000;
 /** Measuring the store takes a pass over its key index, so a result serves several polls. */
 const CONTENTS_AGE_MILLIS_MAX = 10000;
 
+/** A poll goes on without a measurement that takes longer. */
+const CONTENTS_WAIT_MILLIS = 1000;
+
 /** The history survives a reload of the tab. */
 let samples = JSON.parse(sessionStorage.getItem(HISTORY) ?? '[]');
 let state = null;
+let polledAt = 0;
+let measurement = null;
 let timer;
 let polling = false;
 
@@ -34,29 +40,41 @@ let polling = false;
 const reachedAt = new Map();
 
 /**
- * The result of the latest poll, or null. It has `own` (the status of the member that serves the console) and
+ * The result of the latest poll, or null if there is no recent one. It has `own` (the status of the member that serves the console) and
  * `members`. If that member did not respond, `failure` is set, and the other fields are from an earlier poll.
  */
 export function latest() {
-  return state;
+  return Date.now() - polledAt < STATE_AGE_MILLIS_MAX ? state : null;
 }
 
-/** The load of the cluster, oldest first. */
+/** The names of the members that have a `figure`, if a running member lacks it; otherwise null. */
+export function onlyOn(members, figure) {
+  return members.every((member) => member.down || member[figure]) ? null
+    : members.filter((member) => member[figure]).map(({name}) => name).join(', ') || 'no member';
+}
+
+/** The load, oldest first. Each sample says whether it was measured `onlyOn` some members. */
 export function history() {
   return samples;
 }
 
 /** The members that the serving member cannot reach, if it has no leader; otherwise null. This needs no login. */
 export async function outage() {
-  const {hasLeader, peers, absences} = await scrape({signal: AbortSignal.timeout(TIMEOUT_MILLIS)});
-  const names = new Map(JSON.parse(localStorage.getItem(NAMES) ?? '[]'));
-  return hasLeader === 0 ? [...peers].filter(([, connected]) => !connected)
-    .map(([id]) => ({name: names.get(id) ?? `member ${id}`, absentSeconds: absences.get(id) ?? 0})) : null;
+  const signal = AbortSignal.timeout(TIMEOUT_MILLIS);
+  const {hasLeader, peers, absences} = await scrape({signal});
+  if (hasLeader !== 0) {
+    return null;
+  }
+  const names = await get('names', {}, {signal});
+  return [...peers].filter(([, connected]) => !connected).map(([id]) => ({name: names[id] || `member ${id}`, absentSeconds: absences.get(id) ?? 0}));
 }
 
 export function forgetCluster() {
   samples = [];
-  localStorage.removeItem(NAMES);
+}
+
+function isOutage() {
+  return state !== null && Boolean(state.failure || !state.own.leader);
 }
 
 /** Polls at once, and then periodically. */
@@ -68,9 +86,17 @@ export async function refresh() {
   const began = performance.now();
   if (!document.hidden) {
     polling = true;
+    if (state !== null && latest() === null) {
+      dispatchEvent(new Event('cluster'));
+    }
+    const wasOutage = isOutage();
     state = needsLogin() ? null : await poll().catch((failure) => failure.needsLogin ? null : {members: [], ...state, failure});
+    polledAt = Date.now();
     polling = false;
     dispatchEvent(new Event('cluster'));
+    if (wasOutage && state !== null && !isOutage()) {
+      dispatchEvent(new Event('recovered'));
+    }
   }
   timer = setTimeout(refresh, Math.max(PERIOD_MILLIS / 4, began + PERIOD_MILLIS - performance.now()));
 }
@@ -91,19 +117,20 @@ async function poll() {
     // port forward.
     member.down = !member.responds && (!member.connected || reachedAt.has(member.id));
   }
-  localStorage.setItem(NAMES, JSON.stringify(members.map(({id, name}) => [hexId(id), name])));
   record(members, own);
   const isShort = isFull(own) || members.some(({status}) => status && quotaUsed(status) >= QUOTA_WARNING);
-  return {own, members, contents: isShort ? await contents() : null};
+  return {own, members, contents: isShort ? await contents(members.find(({self}) => self)?.metrics?.compactRevision) : null};
 }
 
-/** What fills the store, as `found`. That is null if it cannot be measured, as for a user who may not read all keys. */
-async function contents() {
-  if (performance.now() - state?.contents?.at < CONTENTS_AGE_MILLIS_MAX) {
-    return state.contents;
+/** What fills the store; null if it has not been measured, as for a user who may not read all keys. A compaction outdates it. */
+function contents(compactRevision) {
+  if (measurement === null || measurement.compactRevision !== compactRevision || performance.now() - measurement.at > CONTENTS_AGE_MILLIS_MAX) {
+    const options = {depth: 4, signal: AbortSignal.timeout(CONTENTS_AGE_MILLIS_MAX)};
+    const found = footprint([prefixRange(new Uint8Array())], 1, 0x2f, options).catch(() => null);
+    const former = measurement?.compactRevision === compactRevision ? state?.contents : null;
+    measurement = {compactRevision, at: performance.now(), found, former};
   }
-  const options = {depth: 4, signal: AbortSignal.timeout(CONTENTS_AGE_MILLIS_MAX)};
-  return {found: await footprint([prefixRange(new Uint8Array())], 1, 0x2f, options).catch(() => null), at: performance.now()};
+  return Promise.race([measurement.found, pause(CONTENTS_WAIT_MILLIS).then(() => measurement.former)]);
 }
 
 async function examine({ID: id, name = '', clientURLs: urls = [], isLearner: learner = false}, own) {
@@ -139,12 +166,12 @@ async function ask(url, id, known) {
   if (status.value && status.value.header.member_id !== id) {
     throw new Error(`${url} is another member`);
   }
-  return {url, status: status.value, metrics: metrics.value, about: about.value};
+  return {url, status: status.value, refusal: status.reason, metrics: metrics.value, about: about.value};
 }
 
 function record(members, own) {
   const loads = members.map(({load}) => load).filter(Boolean);
-  const sample = {at: Date.now(), bytes: Number(own.dbSizeInUse ?? 0)};
+  const sample = {at: Date.now(), onlyOn: onlyOn(members, 'load'), bytes: Number(own.dbSizeInUse ?? 0)};
   for (const kind of loads.length ? ['reads', 'writes'] : []) {
     const all = sum(loads.map((load) => load[kind]));
     sample[kind] = count(all);

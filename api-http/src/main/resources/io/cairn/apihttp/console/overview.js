@@ -6,13 +6,15 @@ import {CERTIFICATE_DAYS_MIN, certificateDays, diagnose, lag, QUOTA_WARNING, quo
 import {ask} from './dialog.js';
 import {counted, duration, hexId, latency, number, percent, rounded, size} from './format.js';
 import {count, percentile99} from './metrics.js';
-import {history, latest, refresh} from './monitor.js';
+import {history, latest, onlyOn, refresh} from './monitor.js';
 import {badge, bar, button, copy, el, facts, notice, quiet, table, update} from './page.js';
 import {isRestricted, readable} from './ranges.js';
 import {countKeys} from './sizes.js';
 
+const COUNT_MILLIS_MAX = 5000;
+
 export function overviewPage(_, signal) {
-  const health = el('section', {class: 'health', 'aria-label': 'Health', 'aria-live': 'polite'}, quiet('Querying the members …'));
+  const health = el('section', {class: 'health', 'aria-label': 'Health', 'aria-live': 'polite'});
   const tiles = el('section', {class: 'tiles', 'aria-label': 'Summary'});
   const charts = el('section', {class: 'charts', 'aria-label': 'Load'});
   const members = el('section', {'aria-label': 'Members'});
@@ -22,16 +24,13 @@ export function overviewPage(_, signal) {
   let keys = null;
   const render = () => {
     const state = latest();
-    if (state === null) {
-      return;
-    }
-    const problems = diagnose(state);
-    update(health, problems.length ? problems.map(problemView) : healthyView(state));
-    // Hide the details after a failed poll, because the old figures would look current.
-    details.hidden = Boolean(state.failure);
-    if (!state.failure) {
+    const problems = state && diagnose(state);
+    update(health, state === null ? quiet('Querying the members …') : problems.length ? problems.map(problemView) : healthyView(state));
+    // Hide the details without a recent poll, because the old figures would look current.
+    details.hidden = state === null || Boolean(state.failure);
+    if (!details.hidden) {
       update(tiles, summary(state, keys));
-      update(charts, load(history()));
+      update(charts, load(history(), state.members));
       update(members, el('h2', {}, 'Members'), memberTable(state));
       update(about, aboutView(state));
       update(plugins, pluginTable(state));
@@ -43,7 +42,8 @@ export function overviewPage(_, signal) {
     if (!counting) {
       counting = true;
       // The health section reports a member that does not respond, so a failed count only leaves its tile empty.
-      keys = await readable().then(async (ranges) => ({count: await countKeys(ranges, signal), restricted: isRestricted(ranges)}))
+      const stop = AbortSignal.any([signal, AbortSignal.timeout(COUNT_MILLIS_MAX)]);
+      keys = await readable().then(async (ranges) => ({count: await countKeys(ranges, stop), restricted: isRestricted(ranges)}))
         .catch(() => null);
       counting = false;
       render();
@@ -57,14 +57,14 @@ export function overviewPage(_, signal) {
 function healthyView({members}) {
   const running = members.length === 1 ? 'Its only member is running' : `All ${members.length} members are running`;
   const unchecked = members.filter(({status, metrics}) => !status || !metrics).map(({name}) => name);
-  return el('div', {class: 'finding good'},
+  return el('div', {class: 'finding good', 'data-id': 'healthy'},
     el('h2', {}, 'The cluster is healthy'),
     el('p', {}, `${running}, and no alarm is raised.`,
       unchecked.length ? ` This browser cannot check the storage and the certificates of ${unchecked.join(', ')}.` : ''));
 }
 
 function problemView({tone, title, remedy, commands, links = [], alarm}) {
-  return el('div', {class: `finding ${tone}`},
+  return el('div', {class: `finding ${tone}`, 'data-id': title},
     el('h2', {}, title),
     el('p', {}, remedy.split(/(--[a-z-]+)/).map((part, at) => at % 2 ? el('code', {}, part) : part)),
     commands && el('div', {class: 'commands'},
@@ -99,15 +99,17 @@ function summary({own, members}, keys) {
   const fullest = members.map(({status}) => status).filter(Boolean)
     .reduce((one, other) => quotaUsed(other) > quotaUsed(one) ? other : one, own);
   const days = Math.min(...members.map(certificateDays));
+  const only = (figure) => onlyOn(members, figure) === null ? '' : `on ${onlyOn(members, figure)} only`;
+  const scope = (figure) => el('div', {}, only(figure));
   return [
     tile('Members', `${running} of ${members.length} up`, leader ? `${leader.name} is the leader` : 'no leader',
       !leader ? 'critical' : running < members.length ? 'warning' : ''),
-    tile('Storage', size(fullest.dbSizeInUse), quota(fullest), quotaTone(fullest)),
+    tile('Storage', size(fullest.dbSizeInUse), [quota(fullest), scope('status')], quotaTone(fullest)),
     tile(keys?.restricted ? 'Keys that you may read' : 'Keys', keys ? number(keys.count) : '–',
-      `revision ${number(BigInt(own.header.revision))}`),
-    tile('Watchers', number(members.reduce((all, {metrics}) => all + (metrics?.watchers ?? 0), 0)), 'open on the members'),
-    days === Infinity ? tile('Certificates', 'None', 'TLS is not in use')
-      : tile('Certificates', daysLeft(days), 'until the first one expires', certificateTone(days)),
+      `revision ${own.header.revision}`),
+    tile('Watchers', number(members.reduce((all, {metrics}) => all + (metrics?.watchers ?? 0), 0)), `open ${only('metrics') || 'on the members'}`),
+    days === Infinity ? tile('Certificates', 'None', only('metrics') || 'TLS is not in use')
+      : tile('Certificates', daysLeft(days), ['until the first one expires', scope('metrics')], certificateTone(days)),
   ];
 }
 
@@ -129,11 +131,15 @@ function certificateTone(days) {
   return days <= 0 ? 'critical' : days < CERTIFICATE_DAYS_MIN ? 'warning' : '';
 }
 
-function load(samples) {
+function load(all, members) {
+  const only = onlyOn(members, 'metrics');
+  const scope = only === null ? '' : ` on ${only} only`;
+  const samples = all.map((sample) => sample.onlyOn === only ? sample : {at: sample.at});
   return [
-    chart('Requests per second', samples, [['Reads', 'reads'], ['Writes', 'writes']], {format: rounded, least: 2}),
-    chart('Mean latency', samples, [['Reads', 'readsLatency'], ['Writes', 'writesLatency']], {format: latency, least: 0.001}),
-    chart('Storage', samples, [['In use', 'bytes']], {format: size, least: 1024, base: 1024}),
+    chart(`Requests per second${scope}`, samples, [['Reads', 'reads'], ['Writes', 'writes']], {format: rounded, least: 2}),
+    chart(`Mean latency${scope}`, samples, [['Reads', 'readsLatency'], ['Writes', 'writesLatency']], {format: latency, least: 0.001}),
+    chart(members.length > 1 ? `Storage of ${members.find(({self}) => self)?.name ?? 'this member'}` : 'Storage', all, [['In use', 'bytes']],
+      {format: size, least: 1024, base: 1024}),
   ];
 }
 
@@ -155,16 +161,17 @@ function memberTable({own, members}) {
       days === Infinity ? '' : el('span', {class: certificateTone(days)}, daysLeft(days)),
       status && withDetail(about?.version ?? '', `etcd API ${status.version}`),
     ];
-  }));
+  }), members.map(({id}) => id));
 }
 
-function memberState({down, started, responds, status, leader, learner}) {
+function memberState({down, started, refusal, status, leader, learner}) {
   if (down) {
     return badge(started ? 'Down' : 'Not started', 'critical');
   }
   const role = badge(leader ? 'Leader' : learner ? 'Learner' : status && !status.leader ? 'No leader' : 'Follower',
     status && !status.leader ? 'warning' : leader ? 'good' : '');
-  return status ? role : withDetail(role, responds ? 'refuses your session' : 'not reachable from this browser');
+  return status ? role : withDetail(role, !refusal ? 'not reachable from this browser'
+    : refusal.needsLogin ? 'does not know your session; log in again to see its figures' : refusal.message);
 }
 
 function requests(histogram) {
@@ -173,6 +180,11 @@ function requests(histogram) {
   }
   const bound = percentile99(histogram);
   return withDetail(rounded(count(histogram)), count(histogram) > 0 && bound < Infinity ? `p99 ≤ ${latency(bound)}` : '');
+}
+
+/** A metric is a floating-point number, which rounds large revisions. */
+function revisionOf(metric) {
+  return `${Number.isSafeInteger(metric) ? '' : 'about '}revision ${BigInt(metric)}`;
 }
 
 /** Only the leader writes the archive, and knows its state. */
@@ -186,12 +198,13 @@ function archive(members) {
   const {archiveRevision, archiveLag, archiveVerified} = writer;
   const behind = archiveLag < 1 ? 'under a second' : duration(Math.floor(archiveLag));
   const verified = archiveVerified > 0 ? `verified ${duration(Math.floor(Date.now() / 1000 - archiveVerified))} ago` : 'never verified';
-  return archiveRevision > 0 ? `restores up to revision ${number(archiveRevision)}, ${behind} behind; ${verified}` : 'not restorable yet';
+  return archiveRevision > 0 ? `restores up to ${revisionOf(archiveRevision)}, ${behind} behind; ${verified}` : 'not restorable yet';
 }
 
 function comparison(members) {
   const at = Math.max(...members.map(({metrics}) => metrics?.foundEqual ?? 0));
-  return at > 0 ? `found equal on all members ${duration(Math.floor(Date.now() / 1000 - at))} ago` : 'not yet found equal on all members';
+  return at > 0 ? `found equal on all members ${duration(Math.floor(Date.now() / 1000 - at))} ago`
+    : onlyOn(members, 'metrics') === null ? 'not yet found equal on all members' : 'unknown, because this browser cannot query all members';
 }
 
 function pluginTable({members}) {
@@ -210,7 +223,7 @@ function aboutView({own, members}) {
     el('div', {class: 'panel'}, facts([
       ['Cluster ID', el('code', {}, hexId(own.header.cluster_id))],
       ['Term', own.raftTerm],
-      ['History', compacted > 0 ? `from revision ${number(compacted)}` : 'never compacted'],
+      ['History', compacted > 0 ? `from ${revisionOf(compacted)}` : metrics ? 'never compacted' : 'unknown'],
       ...(members.length > 1 ? [['Keys and history', comparison(members)]] : []),
       ['Archive', archive(members)],
       ...(about ? [['Cairn', about.version], ['Java', about.java]] : []),

@@ -3,6 +3,18 @@
 /** Holds all that is shown outside the page: the notice and the dialogs. It is out of the document while a login is needed. */
 export const owned = document.getElementById('owned');
 
+/** The listeners of each element by type, so that `update` can replace them. */
+const listeners = new WeakMap();
+
+function listen(element, byType) {
+  listeners.set(element, byType);
+  Object.keys(byType).forEach((type) => element.addEventListener(type, dispatch));
+}
+
+function dispatch(event) {
+  listeners.get(event.currentTarget)[event.type]?.(event);
+}
+
 /** An element with attributes, listeners (`on…`) and children. */
 export function el(name, properties = {}, ...children) {
   const element = document.createElement(name);
@@ -11,7 +23,7 @@ export function el(name, properties = {}, ...children) {
       continue;
     }
     if (key.startsWith('on')) {
-      element.addEventListener(key.slice(2), value);
+      listen(element, {...listeners.get(element), [key.slice(2)]: value});
     } else if (key === 'value') {
       element.value = value;
     } else {
@@ -22,34 +34,72 @@ export function el(name, properties = {}, ...children) {
   return element;
 }
 
-/** Replaces the children of `place`, unless they are unchanged or the user has selected text in them. */
+/**
+ * Makes `place` show new children. Only what differs is changed, so the selection and the focus stay in all that is still true.
+ * An element with a `data-id` is never reused for another ID.
+ */
 export function update(place, ...children) {
-  const next = el('div', {}, children);
-  const selection = getSelection();
-  if (next.innerHTML === place.innerHTML || (!selection.isCollapsed && place.contains(selection.anchorNode))) {
-    return;
+  const focused = document.activeElement;
+  merge(place, el('div', {}, children));
+  if (focused !== document.activeElement && place.contains(focused)) {
+    focused.focus({preventScroll: true}); // Its row has moved.
   }
-  const controls = () => [...place.querySelectorAll('a, button')];
-  const focused = controls().find((control) => control === document.activeElement)?.textContent;
-  place.replaceChildren(...next.childNodes);
-  controls().find((control) => control.textContent === focused)?.focus({preventScroll: true});
+}
+
+/** A control must not turn into another one under the user's focus. */
+function identity(node) {
+  return `${node.nodeName} ${node.dataset?.id ?? (node.matches?.('a, button') ? node.textContent : '')}`;
+}
+
+function merge(place, next) {
+  const unused = Map.groupBy(place.childNodes, identity);
+  const pairs = [...next.childNodes].map((node) => [unused.get(identity(node))?.shift(), node]);
+  [...unused.values()].flat().forEach((old) => old.remove());
+  let position = place.firstChild;
+  for (const [old, node] of pairs) {
+    if (old === position) {
+      position = position.nextSibling;
+    } else {
+      place.insertBefore(old ?? node, position);
+    }
+    if (old instanceof Element) {
+      copyAttributes(node, old);
+      listen(old, listeners.get(node) ?? {});
+      merge(old, node);
+    } else if (old && old.data !== node.data) {
+      old.data = node.data;
+    }
+  }
+}
+
+function copyAttributes(from, to) {
+  for (const name of new Set([...from.getAttributeNames(), ...to.getAttributeNames()])) {
+    if (name === 'style') {
+      to.style.cssText = from.style.cssText; // The security policy forbids setting the attribute.
+    } else if (from.hasAttribute(name)) {
+      to.setAttribute(name, from.getAttribute(name));
+    } else if (name !== 'aria-busy') {
+      to.removeAttribute(name);
+    }
+  }
 }
 
 /**
  * A table with a row of headings. On a narrow screen each row becomes a block, in which each cell shows its heading. The roles
  * tell screen readers that it is still a table.
+ * @param ids what each row is about, if the table is updated
  */
-export function table(headings, rows) {
+export function table(headings, rows, ids = []) {
   return el('div', {class: 'scroll'},
     el('table', {role: 'table'},
       el('thead', {role: 'rowgroup'}, el('tr', {role: 'row'}, headings.map((heading) =>
         el('th', {scope: 'col', role: 'columnheader'}, heading)))),
-      el('tbody', {role: 'rowgroup'}, rows.map((cells) => row(headings, cells)))));
+      el('tbody', {role: 'rowgroup'}, rows.map((cells, at) => row(headings, cells, ids[at])))));
 }
 
 /** A row for a table with these headings. */
-export function row(headings, cells) {
-  return el('tr', {role: 'row'}, cells.map((cell, at) =>
+export function row(headings, cells, id) {
+  return el('tr', {role: 'row', 'data-id': id}, cells.map((cell, at) =>
     el('td', {role: 'cell', 'data-heading': headings[at]}, cell ? el('div', {}, cell) : null)));
 }
 
@@ -93,7 +143,7 @@ async function run(control, action) {
   if (!control.ariaBusy) {
     control.ariaBusy = 'true';
     notice('');
-    await attempt(action, undefined, control);
+    await attempt(action, control);
     control.ariaBusy = null;
   }
 }
@@ -136,28 +186,36 @@ export function notice(text, bad = false) {
 let complaint = null;
 
 /** Shows why something could not be read. Unlike the outcome of a change, that ends with its page. */
-export function complain(text) {
-  complaint = text;
-  notice(text, true);
+export function complain(error) {
+  complaint = error;
+  notice(error.message, true);
+}
+
+function showsComplaint() {
+  return owned.firstElementChild.textContent === complaint?.message;
+}
+
+/** Whether the notice says that something could not be read for lack of a member or a leader. */
+export function complainsOfOutage() {
+  return showsComplaint() && complaint.isOutage;
 }
 
 export function dropComplaint() {
-  if (owned.firstElementChild.textContent === complaint) {
+  if (showsComplaint()) {
     owned.firstElementChild.replaceChildren();
   }
 }
 
-/** Runs an action. If it fails, calls `failed` and shows the error. */
-export async function attempt(action, failed = () => {}, control = {}) {
+/** Runs an action, and shows its error. */
+export async function attempt(action, control = {}) {
   try {
     await action();
     unsettled.delete(control);
   } catch (error) {
-    failed();
     if (error.isWrite) {
       notice(outcomeOf(error, control), true);
     } else if (error.name !== 'AbortError' && !error.needsLogin) {
-      complain(error.message);
+      complain(error);
     }
   }
 }

@@ -82,10 +82,20 @@ async function permissions() {
       throw error;
     }
   }
+  return granted('WRITE');
+}
+
+/** The ranges of the user's permissions, except for those of one type. */
+async function granted(except) {
   const {roles = []} = await call('auth/user/get', {name: user()}, {needsLeader: true});
-  const granted = await Promise.all(roles.map((role) => call('auth/role/get', {role}, {needsLeader: true})));
-  return merge(granted.flatMap(({perm = []}) => perm).filter(({permType}) => permType !== 'WRITE').map(({key, range_end: end}) =>
+  const found = await Promise.all(roles.map((role) => call('auth/role/get', {role}, {needsLeader: true})));
+  return merge(found.flatMap(({perm = []}) => perm).filter(({permType = 'READ'}) => permType !== except).map(({key, range_end: end}) =>
     end ? {start: key ? fromBase64(key) : ZERO, end: openIfZero(fromBase64(end))} : keyRange(fromBase64(key))));
+}
+
+/** Whether the user may write a key, but not read it. */
+export async function isWriteOnly(key) {
+  return (await readable(keyRange(key))).length === 0 && clip(await granted('READ'), keyRange(key)).length > 0;
 }
 
 function merge(ranges) {

@@ -2,7 +2,7 @@
 
 import {call, inspect, ResponseTooLong, value, write} from './api.js';
 import {after, concat, endOf, fromBase64, startsWith, toBase64} from './bytes.js';
-import {notice} from './page.js';
+import {complain} from './page.js';
 import {inspected, isBefore, keyRange, prefixRange, readable, wire} from './ranges.js';
 import {KEY_BYTES_MAX} from './sizes.js';
 
@@ -12,7 +12,7 @@ const SEARCH_KEYS = 1000;
 /** How much of a value is read until the user asks for all of it. */
 const VALUE_BYTES = 200000;
 
-const STALE = 'This member has no leader. It shows the keys that it has stored, which may be out of date.';
+const STALE = {message: 'This member has no leader. It shows the keys that it has stored, which may be out of date.', isOutage: true};
 
 /** Reads a range. Without a leader, it reads the member's own state and sets `serializable` in the result. */
 async function range(request, options = {}) {
@@ -24,7 +24,7 @@ async function range(request, options = {}) {
     }
   }
   const response = await call('kv/range', {...request, serializable: true}, options);
-  notice(STALE, true);
+  complain(STALE);
   return {...response, serializable: true};
 }
 
@@ -171,7 +171,7 @@ export async function change(key, seen, operation) {
 export async function deletedVersion(key, until = 0) {
   const {deletions: [last]} = key.length > KEY_BYTES_MAX ? {deletions: []}
     : await inspect('History', {range: inspected(keyRange(key)), until, limit: 1}, {needsLeader: true});
-  const kv = last ? await read(key, String(last.last_revision - 1)) : null;
+  const kv = last ? await read(key, String(BigInt(last.last_revision) - 1n)) : null;
   return kv && {...kv, deleted: last.last_revision};
 }
 

@@ -1,15 +1,8 @@
 // Draws the changes in and around the revisions that an undo selects.
 import {keyLink} from './address.js';
 import {fromBase64} from './bytes.js';
-import {number, rounded} from './format.js';
+import {number, rounded, span, timeOf} from './format.js';
 import {badge, bar, button, el, quiet, table} from './page.js';
-
-const CLOCK = {hour: 'numeric', minute: 'numeric', second: 'numeric', fractionalSecondDigits: 1};
-
-/** The revisions of a row of changes. */
-export function revisionsOf({first_revision: first, last_revision: last}) {
-  return first === last ? String(first) : `${first} to ${last}`;
-}
 
 /** `select` receives the first and the last revision of another selection. */
 export function drawing({around, lacks_times: lacksTimes, routine}, withPuts, select) {
@@ -27,15 +20,15 @@ export function drawing({around, lacks_times: lacksTimes, routine}, withPuts, se
   return el('div', {class: 'surroundings'},
     el('p', {}, `${withPuts ? 'Changes' : 'Deletions'} over time: ${sum(selected)} selected, ${sum(before)} before, ${sum(after)} after`),
     rows.length === 0 ? null : table(['Began', 'Took', 'Revisions', 'Count', isRate ? 'Rate' : 'Size', 'For example', 'Selection'], rows.map((row) => [
-      isDated(row) ? new Date(Date.now() - row.first_age_millis).toLocaleTimeString([], CLOCK) : 'unknown',
+      timeOf(row.first_age_millis, {withTenths: true}),
       isDated(row) ? `${seconds(row).toFixed(1)} s` : '',
-      revisionsOf(row),
+      span(row.first_revision, row.last_revision),
       number(row.changes),
       bar(height(row) / highest, `${rounded(height(row))}${isRate ? ' a second' : ''}`, selected.includes(row) ? 'selected' : 'outside'),
       keyLink(fromBase64(row.key)),
       selected.includes(row)
         ? [badge('selected', 'good'), ' ', selected.length > 1 ? choice('Narrow to this', row.first_revision, row.last_revision) : null]
-        : choice(row.first_revision < first ? 'Widen from here' : 'Widen to here', Math.min(first, row.first_revision), Math.max(last, row.last_revision)),
+        : before.includes(row) ? choice('Widen from here', row.first_revision, last) : choice('Widen to here', first, row.last_revision),
     ])),
     quiet(`Rows more than one minute away are left out: ${number(around.far_before)} earlier and ${number(around.far_after)} later changes.`),
     lacksTimes ? warning('The rates of these changes are unknown, so the selection may include routine changes around the accident.',

@@ -1,8 +1,10 @@
 // The Transaction page: conditions and operations that run atomically.
 
-import {write} from './api.js';
+import {call, write} from './api.js';
 import {asText, fromBase64, read, show, toBase64} from './bytes.js';
-import {el, form, notice, table} from './page.js';
+import {ask} from './dialog.js';
+import {parseRevision} from './format.js';
+import {el, form, notice, quiet, table} from './page.js';
 import {view} from './value.js';
 
 /** What the user has typed outlives the page, because the user may visit other pages or log in again before running it. */
@@ -25,14 +27,29 @@ const CONDITIONS = {
 const OPERATIONS = {
   'read': (key) => ({request_range: {key}}),
   'store the value': (key, value) => ({request_put: {key, value: bytes(value)}}),
+  'store, and keep the lease': (key, value) => ({request_put: {key, value: bytes(value), ignore_lease: true}}),
   'delete': (key) => ({request_delete_range: {key}}),
 };
 
 function revision(text) {
-  if (!/^\d{1,18}$/.test(text.trim())) {
+  if (parseRevision(text) === null) {
     throw new Error(`Not done: a revision must be a number, but one is "${text}".`);
   }
-  return text.trim();
+  return parseRevision(text);
+}
+
+/** A put without a lease removes the key's lease, so the user is asked first. The page says so too, for keys that cannot be read. */
+async function confirmLeases({success, failure}) {
+  const keys = new Set([...success, ...failure].map(({request_put: put}) => put).filter((put) => put && !put.ignore_lease).map(({key}) => key));
+  // Only a sort by value makes the store read the lease for a keys-only response.
+  const found = await Promise.all([...keys].map((key) => call('kv/range', {key, keys_only: true, sort_target: 'VALUE'}, {needsLeader: true})
+    .catch((error) => error.denied ? {} : Promise.reject(Object.assign(error, {isWrite: true})))));
+  const leased = found.flatMap(({kvs = []}) => kvs).filter(({lease}) => lease).map(({key}) => show(fromBase64(key)));
+  const text = `Storing a value removes the lease of ${leased.join(', ')}, which then does not expire. `
+    + 'To avoid that, choose "store, and keep the lease".';
+  if (leased.length > 0 && !await ask('Remove a lease', [], 'Run anyway', {text, act: () => true})) {
+    throw new DOMException('The user has cancelled.', 'AbortError');
+  }
 }
 
 export function hasUnsentTransaction() {
@@ -48,11 +65,13 @@ export function transactionPage() {
   const run = async () => {
     output.replaceChildren();
     const request = Object.fromEntries(Object.entries(parts).map(([name, {rows}]) => [name, rows()]));
+    await confirmLeases(request);
     const result = await write('kv/txn', request);
     isUnsent = false;
     notice(request.compare.length === 0 ? 'Done.' : result.succeeded ? 'Done. The conditions held.' : 'Done. The conditions did not hold.');
     output.replaceChildren(
       el('h2', {}, `Result at revision ${result.header.revision}`),
+      el('p', {}, result.succeeded ? 'The branch "Then" has run.' : 'The conditions did not hold, so the branch "Otherwise" has run.'),
       table(['Operation', 'Result'], (result.responses ?? []).map((response, at) =>
         describe(response, (result.succeeded ? request.success : request.failure)[at]))));
   };
@@ -60,6 +79,7 @@ export function transactionPage() {
     el('h1', {}, 'Transaction'),
     form(run, {oninput: () => { isUnsent = true; }},
       Object.values(parts).map(({element}) => element),
+      quiet('"Store the value" removes the lease of a key.'),
       el('p', {}, runButton)),
     output);
 }

@@ -1,21 +1,23 @@
 // The Undo page: the changes of a prefix, a preview of taking one back, and its result. The member plans and writes.
 //
-// The options of the URL select the keys and revisions. `run` names the member's record of the writes, `reverse` takes those
-// back, and `started` shows the writes in place of their preview.
+// The options of the URL select the keys and revisions. `run` names the member's record of the writes, and `started` shows the
+// writes in place of their preview. A run that `reverses` another has the same selection, and counts its `reversals`.
 import {addressOf, go, here, keyLink, remember} from './address.js';
 import {inspect, user, writing} from './api.js';
-import {fromBase64, read, show, toBase64} from './bytes.js';
-import {counted, number, timeOf} from './format.js';
+import {fromBase64, read, readName, show, showName, toBase64} from './bytes.js';
+import {counted, number, parseRevision, parseSpan, parseTime, span, timeOf} from './format.js';
 import {button, el, form, notice, pause, quiet, table} from './page.js';
 import {inspected, prefixRange} from './ranges.js';
-import {drawing, revisionsOf} from './surroundings.js';
+import {reading} from './reading.js';
+import {drawing} from './surroundings.js';
 
 const BURSTS = 10;
 const KEYS_SHOWN = 20;
 const FOLDERS_SHOWN = 50;
 const POLL_MILLIS = 300;
+const RUNS_MILLIS = 3000;
 const WRITES = ['restore', 'revert', 'remove'];
-const REFUSALS = ['refused', 'terminating'];
+const STATES = {RUNNING: 'Writing', STOPPED: 'Stopped', INCOMPLETE: 'Incomplete', FINISHED: 'Finished'};
 const UNMARK = '; to keep one, revert it to the revision before its mark';
 
 /** The headings that differ from those of `cairnutl undo`, which name its options. */
@@ -29,47 +31,53 @@ const HEADINGS = {
   terminating: (heading) => `${heading}; use an earlier state, or cairnutl undo with the archive`,
 };
 
-/** The address of the writes that the user has started last. */
-let lastRun = null;
-
 export function undoPage(subject, signal) {
   const {options} = here();
   const result = el('div');
-  const changes = el('div', {}, quiet('Loading …'));
   // A preview must not outlive the choices from which it was made.
   const input = (name, properties) => el('input', {name, value: options[name], oninput: () => result.querySelector('.preview')?.remove(), ...properties});
   const box = (name) => input(name, {type: 'checkbox', checked: Boolean(options[name])});
   const prefix = input('prefix', {type: 'search', value: subject, placeholder: 'Prefix (empty for all keys)', 'aria-label': 'Prefix'});
   const filters = ['only', 'except', 'namespace'].map((name) => input(name, {size: 14, placeholder: name === 'namespace' ? 'Of Kubernetes' : 'Text in the key'}));
-  const span = input('deleted', {required: true, placeholder: '7, or 7-9'});
+  const deleted = input('deleted', {required: true, placeholder: '7, or 7-9', class: 'revisions'});
   const point = input('point', {required: true, placeholder: 'Revision, or 2026-12-26 14:05', size: 28});
-  const until = input('until', {placeholder: 'Newest', size: 10, pattern: ' *[1-9][0-9]* *'});
+  const until = input('until', {placeholder: 'Newest', class: 'revision'});
   const [revert, remove] = ['revert', 'remove'].map(box);
   const open = (more) => go(addressOf('undo', prefix.value, {...Object.fromEntries(filters.map(({name, value}) => [name, value])), ...more}));
-  const restore = (first, last) => open({deleted: first === last ? first : `${first}-${last}`});
+  const restore = (first, last) => open({deleted: span(first, last)});
   const goBack = (revision, last, reverts = revert.checked) => open({point: revision, until: last, revert: reverts, remove: remove.checked});
-  const list = () => filled(changes, signal, () => recent(read(subject), restore, (first, last) => goBack(first - 1, last, true), signal));
+  const before = (revision) => String(BigInt(revision) - 1n);
+  const changes = reading(signal, (stop) => recent(read(subject), restore, (first, last) => goBack(before(first), last, true), stop), {explain});
+  const runs = reading(signal, runTable, {periodMillis: () => RUNS_MILLIS, waiting: '', explain: ({message}) => `Your undos cannot be listed. ${message}`});
   if (options.started) {
-    filled(result, signal, () => follow(subject, options, result, signal)).then(list);
-  } else {
-    if (options.deleted || options.point) {
-      result.append(quiet('Comparing …'));
-      filled(result, signal, () => preview(subject, options, options.deleted ? restore : (first, last) => goBack(first - 1, last), signal))
-        .then(() => result.scrollIntoView({block: 'nearest'}));
-    }
-    list();
+    filled(result, signal, () => follow(subject, options, result, signal)).then(() => [changes, runs].forEach(({refresh}) => refresh()));
+  } else if (options.deleted || options.point) {
+    result.append(quiet('Comparing …'));
+    filled(result, signal, () => preview(subject, options, options.deleted ? restore : (first, last) => goBack(before(first), last), signal))
+      .then(() => result.scrollIntoView({block: 'nearest'}));
   }
-  return el('div', {},
-    el('div', {class: 'line'}, el('h1', {}, 'Undo'), el('span', {class: 'space'}),
-      lastRun && !options.started ? el('a', {href: lastRun}, 'Your last undo') : null),
+  const submitSpan = () => open({deleted: parseSpan(deleted.value) ?? refuse('Enter a revision or a range, such as 7 or 7-9.')});
+  const submitPoint = async () => goBack(await revisionOf(point.value, signal), until.value.trim() && await revisionOf(until.value, signal));
+  return el('div', {class: 'undo'},
+    el('h1', {}, 'Undo'),
     form(() => open({}), {class: 'line'}, prefix, el('button', {}, 'List changes')),
     el('div', {class: 'line'}, ['Only', 'Except', 'Namespace'].map((label, at) => el('label', {}, label, filters[at]))),
-    form(() => open({deleted: span.value.trim()}), {class: 'line'}, el('label', {}, 'Deleted at', span), el('button', {}, 'Preview')),
-    form(async () => goBack(await revisionOf(point.value.trim(), signal), until.value.trim()), {class: 'line'},
+    form(submitSpan, {class: 'line'}, el('label', {}, 'Deleted at', deleted), el('button', {}, 'Preview')),
+    form(submitPoint, {class: 'line'},
       el('label', {}, 'Or back to', point), el('label', {}, 'Changes until', until),
       el('label', {}, revert, 'Also revert changed keys'), el('label', {}, remove, 'Also remove new keys'), el('button', {}, 'Preview')),
     result,
-    changes);
+    runs.element,
+    changes.element);
+}
+
+function refuse(message) {
+  throw new Error(message);
+}
+
+function explain({denied, message}) {
+  return denied ? `An undo needs permission to read all keys with the prefix. Enter a prefix that ${showName(user())} may read.`
+    : message + (/\s--/.test(message) ? ' (options of cairnutl undo)' : '');
 }
 
 /** Fills a place with the elements that `load` returns, or with its error. */
@@ -78,44 +86,85 @@ async function filled(place, signal, load) {
     place.replaceChildren(...await load());
   } catch (error) {
     if (!signal.aborted) {
-      place.replaceChildren(el('p', {class: 'bad'}, error.denied
-        ? `An undo needs permission to read all keys with the prefix. Enter a prefix that ${user()} may read.`
-        : error.message + (/\s--/.test(error.message) ? ' (options of cairnutl undo)' : '')));
+      place.replaceChildren(el('p', {class: 'line bad'}, explain(error), error.isOutage ? button('Try again', () => go(location.hash)) : null));
     }
   }
 }
 
 function question(subject, options, apply) {
-  const {only = '', except = '', namespace = '', deleted = '', point = 0, until = 0, run = ''} = options;
+  const {only = '', except = '', namespace = '', deleted = '', point = 0, until = 0, run = '', reverses = ''} = options;
   return {
-    prefix: toBase64(read(subject)), only, except, namespace: namespace.trim(), deleted, revision: point, until, run, apply,
-    revert_changed: Boolean(options.revert), remove_new: Boolean(options.remove), reverse: Boolean(options.reverse),
+    prefix: toBase64(read(subject)), only: readName(only), except: readName(except), namespace: namespace.trim(), deleted,
+    revision: point, until, run, reverses, apply, revert_changed: Boolean(options.revert), remove_new: Boolean(options.remove),
   };
 }
 
-function titleOf({deleted, point, until, reverse}) {
-  return `${reverse ? 'reversal of the ' : ''}undo of the ${deleted ? `deletions at ${deleted}` : `changes after revision ${point} until ${until}`}`;
+/** The runs that the member keeps for the user, newest first, each with the `subject` and the `options` of its address. */
+async function listRuns(signal) {
+  return (await inspect('Undos', {}, {signal})).map(({question: asked, reversals, ...run}) => ({
+    ...run,
+    subject: show(fromBase64(asked.prefix)),
+    options: {
+      only: showName(asked.only), except: showName(asked.except), namespace: asked.namespace, deleted: asked.deleted, point: asked.revision,
+      until: asked.until, revert: asked.revert_changed, remove: asked.remove_new, run: asked.run, reverses: asked.reverses, reversals,
+    },
+  }));
+}
+
+async function runTable(signal) {
+  const runs = await listRuns(signal);
+  return runs.length === 0 ? null : [
+    el('h2', {}, 'Your undos on this member'),
+    table(['Run', 'Prefix', 'Started', 'State', 'Written'], runs.map(({subject, options, age_millis: age, state, written}) => [
+      el('a', {href: addressOf('undo', subject, {...options, started: true})}, titleOf(options)),
+      subject ? el('span', {class: 'key'}, subject) : 'all keys', timeOf(age), STATES[state], counted(written, 'key'),
+    ]), runs.map(({options}) => options.run)),
+  ];
+}
+
+function titleOf({deleted, point, until, reversals = 0}) {
+  const kind = Number(reversals) === 0 ? '' : reversals % 2 ? 'reversal of the ' : 'repetition of the ';
+  return `${kind}undo of the ${deleted ? `deletions at ${deleted}` : `changes after revision ${point} until ${until}`}`;
+}
+
+/** The options of a preview that takes back the writes of a run. */
+function reversalOf(options) {
+  return {...options, started: false, run: undefined, reverses: options.run, reversals: Number(options.reversals ?? 0) + 1};
 }
 
 /** Starts or continues the writes. The member ignores a second request while they run. */
 async function start(subject, options) {
   const shown = location.hash;
-  lastRun = addressOf('undo', subject, {...options, started: true});
   await writing((signal) => inspect('Undo', question(subject, options, true), {signal, needsLeader: true}));
   if (location.hash === shown) {
-    go(lastRun);
+    go(addressOf('undo', subject, {...options, started: true}));
   }
+}
+
+/** The user's last run with the same selection, if that is a reversal. */
+async function findReversal(subject, options, signal) {
+  const selection = (prefix, {only, except, namespace, deleted, point, until, revert, remove}) =>
+    addressOf('undo', show(read(prefix)), {only, except, namespace, deleted, point, until, revert, remove});
+  const last = (await listRuns(signal)).find((run) => selection(run.subject, run.options) === selection(subject, options));
+  return last?.options.reversals % 2 ? last : null;
 }
 
 async function preview(subject, given, select, signal) {
   const plan = await inspect('Undo', question(subject, given, false), {signal, needsLeader: true});
   // With a fixed end, the writes cannot include a change that the preview has not shown.
-  const pinned = {until: given.deleted ? '' : plan.until, run: given.run ?? crypto.getRandomValues(new Uint32Array(2)).join('-')};
-  const options = {...given, ...pinned, until: pinned.until || undefined};
-  remember(signal, pinned);
+  const pinned = {until: given.deleted ? undefined : given.until || plan.until, run: given.run ?? crypto.getRandomValues(new Uint32Array(2)).join('-')};
+  const options = {...given, ...pinned};
+  const has = (outcome) => plan.outcomes.some(({name}) => name === outcome);
   const due = plan.outcomes.filter(({name}) => WRITES.includes(name)).reduce((all, {count}) => all + count, 0);
+  // After a reversal, the keys count as changed. Only its record shows that nobody else has changed them.
+  const reversal = due === 0 && has('conflict') && !options.reverses && await findReversal(subject, options, signal);
+  if (reversal) {
+    return preview(subject, {...reversalOf(reversal.options), until: options.until}, select, signal);
+  }
+  remember(signal, options);
   const picture = plan.drawing && drawing(plan.drawing, Boolean(options.revert || options.remove), select);
-  return [el('div', {class: 'preview'}, outcomes(`Preview: ${titleOf(options)}`, plan, picture, due === 0 ? 'There is nothing to write.' : [
+  const nothing = `There is nothing to write.${has('conflict') ? ' To take back a later change of these keys, choose it below.' : ''}`;
+  return [el('div', {class: 'preview'}, outcomes(`Preview: ${titleOf(options)}`, plan, picture, due === 0 ? nothing : [
     button(`Write ${counted(due, 'key')}`, () => start(subject, options), {class: 'main'}),
     el('span', {class: 'quiet'}, 'The keys are written one by one, not atomically. Keys that change meanwhile are skipped.'),
     plan.has_kubernetes_objects ? el('strong', {}, 'Stop kube-controller-manager while you write, or it deletes objects whose owner is missing.') : null,
@@ -130,14 +179,13 @@ async function follow(subject, options, place, signal) {
     try {
       state = await inspect('UndoRun', {run: options.run}, {signal});
       if (!state.outcomes) {
-        lastRun = location.hash;
         signal.addEventListener('abort', goesOn);
         place.replaceChildren(quiet(`Writing: ${counted(state.written, 'key')} so far. The member goes on if you leave this page.`));
       }
     } catch (error) {
       if (error.forgotten) {
         signal.removeEventListener('abort', goesOn);
-        return [el('p', {class: 'bad'}, `The writes may be incomplete. ${error.message} `, options.reverse ? 'Check the changes below.'
+        return [el('p', {class: 'bad'}, `The writes may be incomplete. ${error.message} `, options.reverses ? 'Check the changes below.'
           : el('a', {href: addressOf('undo', subject, {...options, started: false})}, 'Preview again to write the rest.'))];
       }
       if (signal.aborted || error.isRefusal) {
@@ -149,27 +197,24 @@ async function follow(subject, options, place, signal) {
   }
   signal.removeEventListener('abort', goesOn);
   const {failure} = state;
-  const isIncomplete = state.outcomes.some(({name}) => REFUSALS.includes(name));
-  return [outcomes(`${failure ? 'Stopped' : isIncomplete ? 'Incomplete' : 'Finished'}: ${titleOf(options)}`, state,
+  return [outcomes(`${STATES[state.state]}: ${titleOf(options)}`, state,
     failure && el('p', {class: 'bad'}, `${failure}. The outcome of the last writes may be unknown. Continuing finds it out.`), [
       failure && button('Continue', () => start(subject, options), {class: 'main'}),
-      options.reverse ? null : button('Undo this', () => go(addressOf('undo', subject, {...options, started: false, reverse: true}))),
+      button('Undo this', () => go(addressOf('undo', subject, reversalOf(options)))),
     ])];
 }
 
 async function revisionOf(text, signal) {
-  if (/^[1-9]\d*$/.test(text)) {
-    return text;
+  const typed = parseRevision(text);
+  if (typed !== null && typed !== '0') {
+    return typed;
   }
-  const age = /^\d{4}-\d\d-\d\d[ T]\d\d:/.test(text) ? Date.now() - Date.parse(text.replace(' ', 'T')) : NaN;
+  const age = Date.now() - (parseTime(text) ?? NaN);
   if (!(age >= 0)) {
-    throw new Error('Enter a revision, or a past time such as 2026-12-26 14:05.');
+    refuse('Enter a revision, or a past time such as 2026-12-26 14:05.');
   }
   const revision = await inspect('Revision', {age_millis: age}, {signal});
-  if (revision < 0) {
-    throw new Error('No member remembers the revision of that time. Enter a revision.');
-  }
-  return revision;
+  return revision < 0 ? refuse('No member remembers the revision of that time. Enter a revision.') : revision;
 }
 
 /** `restore` and `revert` receive the first and the last revision of the row that the user chooses. */
@@ -177,7 +222,7 @@ async function recent(prefix, restore, revert, signal) {
   const history = await inspect('History', {range: inspected(prefixRange(prefix)), limit: BURSTS}, {signal, needsLeader: true});
   const section = (title, bursts, label, choose) => [el('h2', {}, title), bursts.length === 0 ? quiet('The history has none with this prefix.')
     : table(['Began', 'Revisions', 'Count', 'For example', ''], bursts.map((burst) => [
-      timeOf(burst.first_age_millis), revisionsOf(burst), number(burst.changes), keyLink(fromBase64(burst.key)),
+      timeOf(burst.first_age_millis), span(burst.first_revision, burst.last_revision), number(burst.changes), keyLink(fromBase64(burst.key)),
       button(label, () => choose(burst.first_revision, burst.last_revision), {class: 'small'}),
     ]))];
   return [

@@ -36,6 +36,7 @@ import io.cairn.spi.store.LeaseService;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.ResponseHeader;
 import io.cairn.spi.store.StoreException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -268,22 +269,35 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
 
   @Override
   public CompletionStage<Leases> list(Caller caller) {
+    return list(caller, false);
+  }
+
+  /** Lists the leases that have keys, all of which the caller may read. */
+  public CompletionStage<Leases> listOwn(Caller caller) {
+    return list(caller, true);
+  }
+
+  private CompletionStage<Leases> list(Caller caller, boolean onlyOwn) {
     return identify(
         caller,
         identity ->
-            StoreFutures.then(barrier.pass(caller), _ -> reads.run(() -> list(caller, identity))));
+            StoreFutures.then(
+                barrier.pass(caller), _ -> reads.run(() -> list(caller, identity, onlyOwn))));
   }
 
-  private CompletableFuture<Leases> list(Caller caller, Identity identity) {
-    List<Lease> leases = registry.listLeases();
+  private CompletableFuture<Leases> list(Caller caller, Identity identity, boolean onlyOwn) {
+    List<Lease> leases = new ArrayList<>();
     AccessView access = callers.view();
-    for (Lease lease : leases) {
+    for (Lease lease : registry.listLeases()) {
       Reason refusal =
           caller.call().ended()
               ? new Reason.CallCanceled()
               : permissions.rejectionToRead(access, identity, lease.id());
-      if (refusal != null) {
+      if (refusal != null && !(onlyOwn && refusal instanceof Reason.PermissionDenied)) {
         return StoreFutures.refused(refusal);
+      }
+      if (refusal == null && (!onlyOwn || permissions.hasKeys(lease.id()))) {
+        leases.add(lease);
       }
     }
     return CompletableFuture.completedFuture(new Leases(header(), clock.sortByDeadline(leases)));

@@ -102,6 +102,10 @@ public final class LeasePermissions {
     return rejectionFor(access, identity, keysOf(lease), Access.Read::new);
   }
 
+  boolean hasKeys(long lease) {
+    return !attached.allMatch(lease, _ -> false);
+  }
+
   private Predicate<Predicate<Bytes>> keysOf(long lease) {
     return test -> attached.allMatch(lease, test);
   }

@@ -85,12 +85,13 @@ public final class InspectionJson {
                   undo.except(),
                   undo.namespace(),
                   undo.deleted(),
-                  undo.run())
+                  undo.run(),
+                  undo.reverses())
               .allMatch(Objects::nonNull);
       case Question.UndoRun run -> run.run() != null;
       case Question.Top top -> top.order() != null;
       case Question.Revision(long ageMillis) -> ageMillis >= 0;
-      case Question.Age _, Question.Times _ -> true;
+      case Question.Age _, Question.Times _, Question.Undos _, Question.OwnLeases _ -> true;
       case Question.Ages(var revisions) -> revisions != null && !revisions.contains(null);
     };
   }

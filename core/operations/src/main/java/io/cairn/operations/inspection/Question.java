@@ -46,6 +46,7 @@ public sealed interface Question {
    * @param only text that each key must contain
    * @param except text that no key may contain, unless it is empty
    * @param run the name under which the member keeps the record of the writes
+   * @param reverses the run whose writes are taken back, unless it is empty
    */
   record Undo(
       Bytes prefix,
@@ -58,12 +59,18 @@ public sealed interface Question {
       boolean revertChanged,
       boolean removeNew,
       String run,
-      boolean reverse,
+      String reverses,
       boolean apply)
       implements Question {}
 
   /** Asks for the progress or the result of the last writes of an {@link Undo}. */
   record UndoRun(String run) implements Question {}
+
+  /** Asks for the runs of {@link Undo} that the member keeps for the caller, newest first. */
+  record Undos() implements Question {}
+
+  /** Asks for the leases that have keys, all of which the caller may read. */
+  record OwnLeases() implements Question {}
 
   /** Asks for the {@link Load} of the cluster. */
   record Top(int seconds, Load.Order order, int limit) implements Question {}

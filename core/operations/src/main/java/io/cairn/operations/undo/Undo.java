@@ -46,7 +46,7 @@ public final class Undo {
   private long batchBytes;
   private @Nullable String firstRefusal;
 
-  /** A preview and a reversal have no {@code record}. */
+  /** Only writes with a {@code record} can be continued or reversed. */
   public Undo(
       ClusterHistory cluster,
       boolean writes,

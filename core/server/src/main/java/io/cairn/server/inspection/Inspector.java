@@ -39,6 +39,8 @@ final class Inspector {
   /** A response takes up to half a megabyte while it is built. */
   private static final int QUESTIONS_MAX = 32;
 
+  private static final int LEASES_MAX = 10_000;
+
   /** A watcher lags if it has not been sent an event of this age. */
   private static final long LAG_MILLIS = 1000;
 
@@ -102,7 +104,9 @@ final class Inspector {
                   Question.Age _,
                   Question.Times _,
                   Question.Undo _,
-                  Question.UndoRun _ ->
+                  Question.UndoRun _,
+                  Question.Undos _,
+                  Question.OwnLeases _ ->
                   StoreFutures.refused(new Reason.PermissionDenied());
             });
   }
@@ -128,7 +132,10 @@ final class Inspector {
       case Question.History history -> changes(caller, history);
       case Question.Age(long revision) ->
           CompletableFuture.completedFuture(clock.ageMillis(revision));
-      case Question.Undo undo -> undos.start(caller, user, undo);
+      case Question.Undo undo -> undos.start(caller, user, undo, meter.now());
+      case Question.Undos _ -> CompletableFuture.completedFuture(undos.list(user, meter.now()));
+      case Question.OwnLeases _ ->
+          kernel.lease().listOwn(caller).thenApply(leases -> LeaseIds.of(leases.ids()));
       case Question.UndoRun(String run) ->
           CompletableFuture.completedFuture(undos.stateOf(user, run));
       case Question.Ages(var revisions) -> agesOf(revisions);
@@ -277,5 +284,12 @@ final class Inspector {
 
   private static String nameOf(Member member) {
     return member.name().isEmpty() ? Long.toHexString(member.id()) : member.name();
+  }
+
+  /** The leases that expire first, and whether there are no others. */
+  private record LeaseIds(List<Long> ids, boolean all) {
+    static LeaseIds of(List<Long> ids) {
+      return new LeaseIds(ids.stream().limit(LEASES_MAX).toList(), ids.size() <= LEASES_MAX);
+    }
   }
 }

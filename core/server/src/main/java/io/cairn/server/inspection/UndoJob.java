@@ -37,6 +37,7 @@ final class UndoJob {
   private static final int WRITES_IN_FLIGHT_MAX = 16;
 
   private static final int TEXT_CHARS_MAX = 256;
+  private static final String TITLE = "undo";
 
   private final Question.Undo question;
   private final Span span;
@@ -65,18 +66,41 @@ final class UndoJob {
     return running == null ? 0 : running.writtenCount();
   }
 
-  /** {@code file} has the record of the earlier writes. Only a first preview has none. */
-  UndoState.Result run(Path directory, @Nullable FileChannel file) throws ToolException {
+  /** What a reversal needs to know of a run. */
+  static final class Trace {
+    final FileChannel record;
+
+    /** A revision at which the keys were as the run found them; 0 before its first pass. */
+    long foundAt;
+
+    Trace(FileChannel record) {
+      this.record = record;
+    }
+  }
+
+  /**
+   * Plans, and writes unless this is a preview.
+   *
+   * @param own the trace of this run; a preview has none
+   * @param reversed the trace of the run to take back
+   */
+  UndoState.Result run(Path directory, @Nullable Trace own, @Nullable Trace reversed)
+      throws ToolException {
     try (Scratch scratch = new Scratch(directory)) {
       var planner = new Planner(history, history, scratch, tallies, notices::add);
-      RunRecord record = file == null ? null : RunRecord.in(file, "undo of " + span, scratch);
+      RunRecord record = own == null ? null : RunRecord.in(own.record, TITLE, scratch);
+      if (own != null && own.foundAt == 0) {
+        own.foundAt = reversed == null ? span.last() : history.header().revision();
+      }
       Planner.Plan plan =
-          question.reverse() && record != null
-              ? planner.ofRecord(record, span.first() - 1, span.last())
-              : plan(planner);
+          reversed == null
+              ? plan(planner)
+              : planner.ofRecord(
+                  RunRecord.in(reversed.record, TITLE, scratch),
+                  span.first() - 1,
+                  reversed.foundAt);
       var pacer = new Pacer(WRITES_IN_FLIGHT_MAX, notices::add);
-      var running =
-          new Undo(history, question.apply(), pacer, tallies, question.reverse() ? null : record);
+      var running = new Undo(history, question.apply(), pacer, tallies, record);
       undo = running;
       try {
         running.run(plan);
@@ -86,7 +110,8 @@ final class UndoJob {
         }
       }
       running.firstRefusal().ifPresent(text -> notices.add("The first refusal: " + text));
-      return result(plan.until(), record == null ? draw(plan, scratch) : null, null);
+      return result(
+          plan.until(), record == null && reversed == null ? draw(plan, scratch) : null, null);
     }
   }
 
@@ -97,7 +122,14 @@ final class UndoJob {
 
   private UndoState.Result result(
       long until, UndoState.@Nullable Drawing drawing, @Nullable String failure) {
+    Set<Outcome> outcomes = EnumSet.noneOf(Outcome.class);
+    tallies.forEach((outcome, _) -> outcomes.add(outcome));
+    boolean isIncomplete =
+        outcomes.contains(Outcome.REFUSED) || outcomes.contains(Outcome.TERMINATING);
     return new UndoState.Result(
+        failure != null
+            ? UndoState.Progress.STOPPED
+            : isIncomplete ? UndoState.Progress.INCOMPLETE : UndoState.Progress.FINISHED,
         until,
         UndoState.Group.listOf(tallies, question.apply()),
         tallies.hasKubernetesObjects(),
@@ -144,7 +176,7 @@ final class UndoJob {
       return Span.parse(question.deleted())
           .orElseThrow(() -> invalid("enter a revision or a range, such as 7 or 7-9"));
     }
-    boolean isOpen = question.until() == 0 && !question.apply() && !question.reverse();
+    boolean isOpen = question.until() == 0 && !question.apply() && question.reverses().isEmpty();
     if (question.revision() < 1 || (question.until() < question.revision() && !isOpen)) {
       throw invalid("the two revisions must be at least 1, and in order");
     }

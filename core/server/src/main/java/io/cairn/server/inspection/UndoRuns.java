@@ -18,18 +18,20 @@ import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.StoreService;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the undos of the console, one at a time. Writes go on without the browser. The member keeps
- * the records of the last runs, so that their users can continue or reverse them.
+ * the records of the last runs, so that their users can find, continue or reverse them. A reversal
+ * is a run too.
  */
 @OnLane("load")
 final class UndoRuns {
@@ -41,14 +43,31 @@ final class UndoRuns {
 
   /** The passes of writes of one undo. */
   private static final class Run {
-    /** Only the lane undo uses the file. */
-    @Nullable FileChannel record;
+    final Question.Undo question;
+    final int reversals;
+    final long startNanos;
+
+    /** Only the lane undo uses the trace. */
+    UndoJob.@Nullable Trace trace;
 
     UndoJob last;
+    long writtenEarlier;
     UndoState.@Nullable Result result;
 
-    Run(UndoJob first) {
-      last = first;
+    Run(Question.Undo question, int reversals, long startNanos, UndoJob first) {
+      this.question = question;
+      this.reversals = reversals;
+      this.startNanos = startNanos;
+      this.last = first;
+    }
+
+    UndoState.Listed listed(long nowNanos) {
+      return new UndoState.Listed(
+          question,
+          reversals,
+          TimeUnit.NANOSECONDS.toMillis(nowNanos - startNanos),
+          result == null ? UndoState.Progress.RUNNING : result.state(),
+          writtenEarlier + last.writtenCount());
     }
   }
 
@@ -82,11 +101,16 @@ final class UndoRuns {
   }
 
   /** Responds with the preview, or as soon as the writes have been queued. */
-  CompletionStage<UndoState> start(Caller caller, String user, Question.Undo question) {
+  CompletionStage<UndoState> start(
+      Caller caller, String user, Question.Undo question, long nowNanos) {
     var job = new UndoJob(store, clock, caller, question);
     var name = new Name(user, question.run());
-    Run known = question.reverse() ? require(name) : runs.get(name);
-    if (question.apply() && known != null && known.result == null) {
+    Run known = question.apply() ? runs.get(name) : null;
+    if (known != null && !known.question.equals(question)) {
+      throw Refusal.INVALID_ARGUMENT.because(
+          "another undo has the name of this one; choose the changes again");
+    }
+    if (known != null && known.result == null) {
       return CompletableFuture.completedFuture(stateOf(user, question.run()));
     }
     if (jobs == JOBS_MAX) {
@@ -94,28 +118,40 @@ final class UndoRuns {
           JOBS_MAX
               + " undos are in progress on this member; try again later, or use cairnutl undo");
     }
+    Run reversed =
+        question.reverses().isEmpty() ? null : require(new Name(user, question.reverses()));
     if (!question.apply()) {
-      return submit(job, question.reverse() ? known : null).thenApply(UndoState.class::cast);
+      return submit(job, null, reversed).thenApply(UndoState.class::cast);
     }
-    Run run = known == null ? new Run(job) : known;
+    int reversals = reversed == null ? 0 : reversed.reversals + 1;
+    Run run = known == null ? new Run(question, reversals, nowNanos, job) : known;
+    run.writtenEarlier += run.last.writtenCount();
     run.last = job;
     run.result = null;
     runs.putLast(name, run);
+    var _ =
+        submit(job, run, reversed)
+            .whenComplete((result, failure) ->
+                run.result =
+                    failure == null ? result : job.stopped(String.valueOf(failure.getMessage())));
+    // The job may reverse the oldest run, so that is closed after it.
     if (runs.size() > RUNS_MAX) {
       Run oldest = runs.pollFirstEntry().getValue();
       worker.execute(() -> close(oldest));
     }
-    var _ =
-        submit(job, run)
-            .whenComplete((result, failure) ->
-                run.result =
-                    failure == null ? result : job.stopped(String.valueOf(failure.getMessage())));
     return CompletableFuture.completedFuture(new UndoState.Running(0));
   }
 
   UndoState stateOf(String user, String name) {
     Run run = require(new Name(user, name));
     return run.result == null ? new UndoState.Running(run.last.writtenCount()) : run.result;
+  }
+
+  List<UndoState.Listed> list(String user, long nowNanos) {
+    return runs.reversed().entrySet().stream()
+        .filter(entry -> entry.getKey().user().equals(user))
+        .map(entry -> entry.getValue().listed(nowNanos))
+        .toList();
   }
 
   private Run require(Name name) {
@@ -130,12 +166,13 @@ final class UndoRuns {
   }
 
   /** The result completes on the lane load. */
-  private CompletableFuture<UndoState.Result> submit(UndoJob job, @Nullable Run run) {
+  private CompletableFuture<UndoState.Result> submit(
+      UndoJob job, @Nullable Run run, @Nullable Run reversed) {
     jobs++;
     var result = new CompletableFuture<UndoState.Result>();
     worker.execute(() -> {
       try {
-        UndoState.Result done = job.run(directory, run == null ? null : recordOf(run));
+        UndoState.Result done = job.run(directory, traceOf(run), traceOf(reversed));
         finish(() -> result.complete(done));
       } catch (ToolException | IOException | RuntimeException e) {
         StoreException refusal = refusalOf(e);
@@ -152,20 +189,23 @@ final class UndoRuns {
     });
   }
 
-  private FileChannel recordOf(Run run) throws IOException {
-    if (run.record == null) {
-      run.record = ScratchFile.open(directory);
+  private UndoJob.@Nullable Trace traceOf(@Nullable Run run) throws IOException {
+    if (run == null) {
+      return null;
     }
-    if (run.record.size() > RECORD_BYTES_MAX) {
+    if (run.trace == null) {
+      run.trace = new UndoJob.Trace(ScratchFile.open(directory));
+    }
+    if (run.trace.record.size() > RECORD_BYTES_MAX) {
       throw new IOException("the record has outgrown its " + (RECORD_BYTES_MAX >> 20) + " MiB");
     }
-    return run.record;
+    return run.trace;
   }
 
   private void close(Run run) {
     try {
-      if (run.record != null) {
-        run.record.close();
+      if (run.trace != null) {
+        run.trace.record.close();
       }
     } catch (IOException e) {
       log.warn("cannot close the record of an undo", field("error", FileFailure.describe(e)));

@@ -2,6 +2,7 @@
 package io.cairn.server.inspection;
 
 import io.cairn.kernel.inspection.FootprintReader;
+import io.cairn.operations.inspection.Question;
 import io.cairn.operations.undo.Outcome;
 import io.cairn.operations.undo.Surroundings;
 import io.cairn.operations.undo.Tallies;
@@ -15,6 +16,22 @@ import org.jspecify.annotations.Nullable;
 
 /** What the console shows of an undo. */
 sealed interface UndoState {
+  enum Progress {
+    RUNNING,
+    STOPPED,
+    /** The writes have ended, but some keys were refused. */
+    INCOMPLETE,
+    FINISHED
+  }
+
+  /**
+   * A row of the list of a user's runs.
+   *
+   * @param reversals 0 for an undo, 1 for its reversal, 2 for the reversal of that, and so on
+   */
+  record Listed(
+      Question.Undo question, int reversals, long ageMillis, Progress state, long written) {}
+
   /** The writes wait for their turn, or are in progress. */
   record Running(long written) implements UndoState {}
 
@@ -24,6 +41,7 @@ sealed interface UndoState {
    * @param failure why the writes have stopped early
    */
   record Result(
+      Progress state,
       long until,
       List<Group> outcomes,
       boolean hasKubernetesObjects,

@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Drives Chromium through the few WebDriver calls that the tests need. */
+/** Drives Chromium or Firefox through the few WebDriver calls that the tests need. */
 final class Browser implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Gson JSON = new Gson();
@@ -61,17 +61,6 @@ final class Browser implements AutoCloseable {
     if (chromium.isEmpty() || chromedriver.isEmpty()) {
       return Optional.empty();
     }
-    int port = FreePorts.next();
-    var builder = new ProcessBuilder(chromedriver.get().toString(), "--port=" + port);
-    builder.environment().put("HOME", folder.toString());
-    Process driver =
-        builder
-            .redirectErrorStream(true)
-            .redirectOutput(folder.resolve("chromedriver.log").toFile())
-            .start();
-    String address = "http://127.0.0.1:" + port;
-    Browser starting = new Browser(driver, address, "");
-    Eventually.holds("chromedriver", PATIENCE, starting::answers);
     List<String> options =
         new ArrayList<>(
             List.of(
@@ -95,13 +84,36 @@ final class Browser implements AutoCloseable {
         Map.of(
             "goog:chromeOptions",
             Map.of("binary", chromium.get().toString(), "args", options, "prefs", preferences));
+    return Optional.of(start(chromedriver.get(), wanted, folder));
+  }
+
+  /** Starts Firefox, in which the methods that use Chromium's developer tools do not work. */
+  static Browser startFirefox(Path folder) throws Exception {
+    Path geckodriver =
+        program("geckodriver").orElseThrow(() -> new IllegalStateException("needs geckodriver"));
+    Path firefox =
+        program("firefox-esr").orElseThrow(() -> new IllegalStateException("needs firefox-esr"));
+    var options = Map.of("binary", firefox.toRealPath().toString(), "args", List.of("-headless"));
+    return start(geckodriver, Map.of("moz:firefoxOptions", options), folder);
+  }
+
+  private static Browser start(Path program, Map<String, Object> wanted, Path folder)
+      throws Exception {
+    int port = FreePorts.next();
+    var builder = new ProcessBuilder(program.toString(), "--port=" + port);
+    builder.environment().put("HOME", folder.toString());
+    Process driver =
+        builder
+            .redirectErrorStream(true)
+            .redirectOutput(folder.resolve("driver.log").toFile())
+            .start();
+    String address = "http://127.0.0.1:" + port;
+    Browser starting = new Browser(driver, address, "");
+    Eventually.holds(program.toString(), PATIENCE, starting::answers);
     JsonElement session =
         starting.call("POST", "/session", Map.of("capabilities", Map.of("alwaysMatch", wanted)));
-    return Optional.of(
-        new Browser(
-            driver,
-            address,
-            "/session/" + session.getAsJsonObject().get("sessionId").getAsString()));
+    return new Browser(
+        driver, address, "/session/" + session.getAsJsonObject().get("sessionId").getAsString());
   }
 
   private static Optional<Path> program(String name) {
@@ -121,6 +133,24 @@ final class Browser implements AutoCloseable {
 
   void open(String url) throws Exception {
     call("POST", session + "/url", Map.of("url", url));
+  }
+
+  /** Opens a page in a new tab, which the other methods then use. */
+  void openTab(String url) throws Exception {
+    JsonElement tab = call("POST", session + "/window/new", Map.of("type", "tab"));
+    call("POST", session + "/window", Map.of("handle", tab.getAsJsonObject().get("handle")));
+    open(url);
+  }
+
+  /** Closes the current tab, and continues in another. */
+  void closeTab() throws Exception {
+    JsonElement other = call("DELETE", session + "/window", null).getAsJsonArray().get(0);
+    call("POST", session + "/window", Map.of("handle", other));
+  }
+
+  /** Selects the text of an element, as a user does to copy it. */
+  void select(String selector) throws Exception {
+    var _ = run("getSelection().selectAllChildren(document.querySelector('" + selector + "'))");
   }
 
   /** Waits for the element whose text is {@code text}, and clicks it. */

@@ -57,7 +57,7 @@ final class ConsoleActionsIT {
 
     browser.awaitIn(".list", "big/2 keys2 KiBhot/1 key11 B");
     browser.awaitIn(".ranking", "big/2 KiBhot/55 B, 80% history");
-    browser.awaitIn(".ranking:last-child", "hot/14 old records");
+    browser.awaitIn(".ranking:last-of-type", "hot/14 old records");
   }
 
   @Test

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
 import io.cairn.client.CairnClient;
+import io.cairn.client.Lease;
 import io.cairn.distribution.standard.StandardDistribution;
 import io.cairn.endtoend.Eventually;
 import java.net.URLEncoder;
@@ -81,8 +82,8 @@ final class ConsoleApiTest {
         "{ask:Usage}",
         "{ask:Undo}",
         "{ask:UndoRun}",
-        "{ask:Undo,prefix:'',only:'',except:'',namespace:'',deleted:'9-7',run:''}",
-        "{ask:Undo,prefix:'',only:'',except:'',namespace:'',deleted:'',run:'',revision:1,apply:true}",
+        "{ask:Undo,prefix:'',only:'',except:'',namespace:'',deleted:'9-7',run:'',reverses:''}",
+        "{ask:Undo,prefix:'',only:'',except:'',namespace:'',deleted:'',run:'',reverses:'',revision:1,apply:true}",
         "{ask:History,range:{key:'!',end:''}}",
         "{ask:History,range:{key:YQ}}",
         "{ask:Usage,range:{key:null}}",
@@ -116,6 +117,11 @@ final class ConsoleApiTest {
 
     assertThat(result).contains("\"name\":\"refused\"").doesNotContain("\"name\":\"restore\"");
     assertThat(server.send(inspect(RUN, logIn("root"))).body()).contains("no record of that undo");
+    assertThat(server.send(inspect("{ask:Undos}", token)).body()).contains("INCOMPLETE");
+    assertThat(server.send(inspect("{ask:Undos}", logIn("root"))).body()).isEqualTo("[]");
+    assertThat(server.send(inspect(undo("shop/l", revision, ",apply:true"), token)).statusCode())
+        .as("another selection under the name of a run")
+        .isEqualTo(400);
   }
 
   @Test
@@ -167,6 +173,27 @@ final class ConsoleApiTest {
   }
 
   @Test
+  void ownLeasesAreThoseWithOnlyReadableKeys() throws Exception {
+    try (CairnClient store = CairnClient.of(server.store());
+        Lease own = store.lease(Duration.ofMinutes(10));
+        Lease shared = store.lease(Duration.ofMinutes(10));
+        Lease _ = store.lease(Duration.ofMinutes(10))) {
+      store.put("shop/own", "x", own);
+      store.put("shop/shared", "x", shared);
+      store.put("shared", "x", shared);
+
+      assertThat(server.send(inspect("{ask:OwnLeases}", token)).body())
+          .isEqualTo("{\"ids\":[%d],\"all\":true}".formatted(own.id()));
+      assertThat(server.post(pathOf("{ask:OwnLeases}"), "").statusCode()).isEqualTo(400);
+    }
+  }
+
+  @Test
+  void membersAreNotNamedWhileALoginIsPossible() throws Exception {
+    assertThat(server.get("/console/api/names").body()).isEqualTo("{}");
+  }
+
+  @Test
   void partsAreListedOnlyAfterALogin() throws Exception {
     assertThat(get("member").body()).contains("{\"name\":\"memory\",\"kind\":\"storage\"");
     assertThat(server.get("/console/api/member").body())
@@ -195,7 +222,7 @@ final class ConsoleApiTest {
   }
 
   private static String undo(String prefix, long deleted, String more) {
-    return "{ask:Undo,prefix:'%s',only:'',except:'',namespace:'',deleted:'%d',run:one%s}"
+    return "{ask:Undo,prefix:'%s',only:'',except:'',namespace:'',deleted:'%d',run:one,reverses:''%s}"
         .formatted(base64(prefix), deleted, more);
   }
 

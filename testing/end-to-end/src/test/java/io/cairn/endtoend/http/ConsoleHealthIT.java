@@ -108,13 +108,18 @@ final class ConsoleHealthIT {
           .as("the chart of writes")
           .startsWith("M");
 
+      browser.select(".health h2");
       cluster.members().get(2).close();
       assertNamed(
           "m2 is down", "one more failure will stop it", "--endpoints '" + first.clientUrl());
       browser.awaitText("down for under a minute");
       assertThat(health()).doesNotContain("member remove");
+      browser.select("[data-id=\"m2 is down\"] h2");
       var _ = browser.run(AN_HOUR_LATER);
       browser.awaitText("down for 1 h");
+      assertThat(browser.run("return String(getSelection())").getAsString())
+          .as("what is still true stays selected")
+          .contains("m2 is down");
       assertThat(health()).contains("etcdctl member remove");
       assertThat(browser.text()).contains("2 of 3 up", "Down");
 
@@ -154,8 +159,6 @@ final class ConsoleHealthIT {
   void loginPageNamesTheMembersThatAreDown(@TempDir Path directory) throws Exception {
     try (TestCluster cluster = TestCluster.start(directory)) {
       EmbeddedServer first = cluster.members().getFirst();
-      browser.open(first.clientUrl() + "/console/");
-      browser.awaitText("All 3 members are running");
       for (AuthRequest request :
           List.of(
               new AuthRequest.UserAdd("root", "", true),
@@ -166,7 +169,7 @@ final class ConsoleHealthIT {
       cluster.members().get(2).close();
       cluster.members().get(1).close();
 
-      browser.open(first.clientUrl() + "/console/?again");
+      browser.open(first.clientUrl() + "/console/");
 
       browser.awaitText("It cannot reach m1");
       assertThat(browser.text()).contains("Log in", "It cannot reach m2");
@@ -191,7 +194,9 @@ final class ConsoleHealthIT {
       browser.awaitText(HEALTHY);
 
       assertThat(browser.text())
-          .contains("3 of 3 up", "not reachable from this browser", "cannot query the leader");
+          .contains("3 of 3 up", "not reachable from this browser", "cannot query the leader")
+          .containsPattern("open on m\\d only")
+          .containsPattern("Requests per second on m\\d only");
     }
   }
 
@@ -251,6 +256,8 @@ final class ConsoleHealthIT {
 
       String revision = health().replaceAll("(?s).*etcdctl compact --physical (\\d+).*", "$1");
       server.post("/v3/kv/compaction", "{\"revision\":%s,\"physical\":true}".formatted(revision));
+      browser.awaitText("There is space again");
+      assertThat(health()).doesNotContain("Delete the keys", "etcdctl compact");
       browser.click("button", "Clear the alarm");
       browser.click("button", "Clear");
       browser.awaitText(HEALTHY);

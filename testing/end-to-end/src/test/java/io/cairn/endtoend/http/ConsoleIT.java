@@ -177,6 +177,7 @@ final class ConsoleIT {
     browser.open(console + "#keys/odd%2F");
     browser.click("button", "line\\x0aend");
     browser.click("button", "Edit");
+    browser.awaitIn("dialog:modal", "Edit");
     var _ =
         browser.run(
             "const text = document.querySelector('[name=value]');"
@@ -366,6 +367,7 @@ final class ConsoleIT {
     browser.awaitText("61 ff");
   }
 
+  /** The second connection meets a proxy that passes on no WebSockets. */
   @Test
   void noChangeIsMissedWhileTheConnectionIsBroken() throws Exception {
     browser.open(console + "#keys");
@@ -373,16 +375,18 @@ final class ConsoleIT {
         browser.run(
             """
             const real = window.fetch;
-            const cut = new AbortController();
-            window.cut = () => cut.abort(new TypeError('cut'));
-            window.fetch = (url, options) => {
-              if (!url.endsWith('/watch')) {
-                return real(url, options);
+            let isCut = false;
+            window.WebSocket = class extends WebSocket {
+              constructor(url, protocols) {
+                super(isCut ? url.replace('/v3/', '/refused/') : url, protocols);
+                window.cut = () => {
+                  isCut = true;
+                  window.fetch = () => Promise.reject(new TypeError('down'));
+                  this.close();
+                };
               }
-              window.fetch = () => Promise.reject(new TypeError('down'));
-              window.mend = () => { window.fetch = real; };
-              return real(url, {...options, signal: cut.signal});
             };
+            window.mend = () => { window.fetch = real; };
             location.hash = 'changes/broken';
             """);
     browser.awaitText("Waiting for changes");

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,7 +78,7 @@ final class ConsoleSetupsIT {
       browser.open(server.console(""));
       browser.logIn("root");
 
-      doMainJobs(server);
+      doMainJobs(browser, server);
     }
   }
 
@@ -94,7 +95,7 @@ final class ConsoleSetupsIT {
                         Duration.ZERO))) {
       browser.open("http://localhost:" + forward.port() + "/console/");
 
-      doMainJobs(server);
+      doMainJobs(browser, server);
     }
   }
 
@@ -109,11 +110,26 @@ final class ConsoleSetupsIT {
                 "--postgres-password-file=" + database.passwordFile())) {
       browser.open(server.console(""));
 
-      doMainJobs(server);
+      doMainJobs(browser, server);
     }
   }
 
-  private void doMainJobs(HttpServer server) throws Exception {
+  @Test
+  @Tag("soak")
+  void inFirefox(@TempDir Path directory) throws Exception {
+    try (HttpServer server = HttpServer.start(directory, "--bcrypt-cost=4");
+        Browser firefox = Browser.startFirefox(directory)) {
+      server.addUser("root");
+      server.administer(new AuthRequest.Enable());
+
+      firefox.open(server.console(""));
+      firefox.logIn("root");
+
+      doMainJobs(firefox, server);
+    }
+  }
+
+  private static void doMainJobs(Browser browser, HttpServer server) throws Exception {
     browser.awaitText("1 of 1 up");
 
     browser.click("a", "Changes");
@@ -125,7 +141,9 @@ final class ConsoleSetupsIT {
     browser.click("button", "New key");
     browser.type("key", "typed");
     browser.type("value", "in the browser");
+    browser.type("ttl", "1h");
     browser.click("button", "Save");
+    browser.awaitText("unless renewed");
     browser.click("button", "Delete");
     browser.click("dialog//button", "Delete");
     browser.awaitText("Deleted typed.");
@@ -137,6 +155,13 @@ final class ConsoleSetupsIT {
     try (CairnClient store = CairnClient.of(server.store())) {
       assertThat(store.get("typed").orElseThrow().value()).isEqualTo("in the browser");
     }
+
+    browser.click("a", "Leases");
+    browser.awaitIn("tbody", "1 htyped");
+    browser.click("a", "Access");
+    browser.awaitText("Authentication is");
+    browser.click("a", "Load");
+    browser.awaitText("No watcher lags.");
     browser.open("about:blank");
   }
 }

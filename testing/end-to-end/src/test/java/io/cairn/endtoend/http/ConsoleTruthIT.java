@@ -303,8 +303,9 @@ final class ConsoleTruthIT {
     } finally {
       release.complete(null);
     }
-    browser.click("a", "Undo");
-    browser.click("a", "Your last undo");
+    browser.open("about:blank");
+    browser.open(server.console("undo"));
+    browser.clickAt("//tr[contains(., 'undone/')]//a[starts-with(., 'undo of')]");
     browser.reload();
 
     browser.awaitText("Deleted keys restored: 1,300");
