@@ -26,16 +26,16 @@ import (
 )
 
 const (
-	slow              = 0.5 // seconds
-	requestTimeout    = 30 * time.Second
-	longestRun        = 5 * time.Minute
-	sessionsPerMember = 4
+	slow           = 0.5 // seconds
+	requestTimeout = 30 * time.Second
+	longestRun     = 5 * time.Minute
 )
 
 var (
-	rate = flag.Int("rate", 20, "writes per second, and as many reads")
-	size = flag.Int("value", 2048, "bytes in a value")
-	ttl  = flag.Int64("ttl", 5, "seconds of a session's lease")
+	rate     = flag.Int("rate", 20, "writes per second, and as many reads")
+	size     = flag.Int("value", 2048, "bytes in a value")
+	ttl      = flag.Int64("ttl", 5, "seconds of a session's lease")
+	sessions = flag.Int("sessions", 4, "on each member")
 
 	began  = time.Now()
 	prefix = fmt.Sprintf("/outages/%d/", began.UnixNano())
@@ -233,8 +233,8 @@ func main() {
 		m.watch()
 		members = append(members, m)
 	}
-	for range sessionsPerMember { // Spread over the two seconds between the renewals of a 5 s lease.
-		next := time.After(2 * time.Second / sessionsPerMember)
+	for range *sessions { // Spread over the two seconds between the renewals of a 5 s lease.
+		next := time.After(2 * time.Second / time.Duration(*sessions))
 		for _, m := range members {
 			m.session()
 		}
