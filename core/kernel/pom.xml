@@ -24,6 +24,11 @@
 
   <dependencies>
     <dependency>
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>io.cairn</groupId>
       <artifactId>cairn-internal</artifactId>
     </dependency>

@@ -27,6 +27,11 @@
       <groupId>io.cairn</groupId>
       <artifactId>cairn-spi</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-virtual-time</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

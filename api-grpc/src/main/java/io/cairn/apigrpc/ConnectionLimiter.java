@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * further clients wait in the operating system's queue. Connections that have been idle for {@link
  * #IDLE_MILLIS} are then closed to admit new clients.
  */
-@OnLane("thread that accepts connections")
+@OnLane("grpc-accept")
 final class ConnectionLimiter {
   static final long IDLE_MILLIS = 10_000;
 

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * a threshold. This class sets that threshold to one byte, to learn when the buffer is empty. The
  * class counts the bytes added since the buffer was last empty.
  */
-@OnLane("event loop of the call")
+@OnLane("event loop of the connection")
 public class BridgedCall extends ServerCall<Bytes, Reply> implements CallDeadlines.Timed {
   /**
    * When this many bytes are unsent, the stream stops sending responses and stops reading requests.

@@ -309,20 +309,20 @@ final class ExchangeLoop {
 
   private <T> void await(CompletionStage<T> call, Consumer<T> confirmed) {
     inFlight = true;
-    var _ =
-        call.whenComplete((result, failure) ->
-            lane.execute(() -> {
-              inFlight = false;
-              if (stopped) {
-                return;
-              }
-              if (failure == null) {
-                confirmed.accept(result);
-              } else {
-                failed(JournalException.describe(failure));
-              }
-              advance();
-            }));
+    lane.whenDone(
+        call,
+        (result, failure) -> {
+          inFlight = false;
+          if (stopped) {
+            return;
+          }
+          if (failure == null) {
+            confirmed.accept(result);
+          } else {
+            failed(JournalException.describe(failure));
+          }
+          advance();
+        });
   }
 
   private void failed(String why) {

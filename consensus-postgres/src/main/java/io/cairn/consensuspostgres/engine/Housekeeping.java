@@ -183,19 +183,19 @@ final class Housekeeping {
 
   private <T> void run(String what, CompletionStage<T> step, Consumer<T> done) {
     busy = true;
-    var _ =
-        step.whenComplete((result, failure) ->
-            lane.execute(() -> {
-              busy = false;
-              nextStepNanos = environment.time().nanos() + pauseNanos;
-              String why = failure == null ? "" : JournalException.describe(failure);
-              if (failure == null) {
-                mayBeStale = true;
-                done.accept(result);
-              } else if (!why.equals(lastFailure)) {
-                environment.log().warn("failed to " + what + "; retrying", field("error", why));
-              }
-              lastFailure = why;
-            }));
+    lane.whenDone(
+        step,
+        (result, failure) -> {
+          busy = false;
+          nextStepNanos = environment.time().nanos() + pauseNanos;
+          String why = failure == null ? "" : JournalException.describe(failure);
+          if (failure == null) {
+            mayBeStale = true;
+            done.accept(result);
+          } else if (!why.equals(lastFailure)) {
+            environment.log().warn("failed to " + what + "; retrying", field("error", why));
+          }
+          lastFailure = why;
+        });
   }
 }

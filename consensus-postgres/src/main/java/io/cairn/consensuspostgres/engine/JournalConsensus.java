@@ -3,6 +3,7 @@ package io.cairn.consensuspostgres.engine;
 
 import io.cairn.consensuspostgres.journal.Head;
 import io.cairn.consensuspostgres.journal.Journal;
+import io.cairn.internal.UniqueLanes;
 import io.cairn.spi.consensus.Configuration;
 import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.ConsensusException;
@@ -13,6 +14,7 @@ import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.consensus.Proposal;
 import io.cairn.spi.consensus.RestorableLog;
 import io.cairn.spi.consensus.StateMachine;
+import io.cairn.spi.environment.ActsAs;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
@@ -106,7 +108,7 @@ public final class JournalConsensus implements RestorableLog, MetricSource, Heal
     this.environment =
         new Environment(
             given.disk(),
-            new WatchedScheduler(given.scheduler(), this::laneFailed),
+            new WatchedScheduler(new UniqueLanes(given.scheduler()), this::laneFailed),
             given.time(),
             given.rng().split("journal"),
             given.log(),
@@ -122,6 +124,7 @@ public final class JournalConsensus implements RestorableLog, MetricSource, Heal
   }
 
   @Override
+  @ActsAs("any")
   public void start(StateMachine machine) {
     try {
       loop =

@@ -3,8 +3,8 @@ package io.cairn.consensuspostgres.engine;
 
 import io.cairn.consensuspostgres.journal.Journal;
 import io.cairn.consensuspostgres.journal.JournalException;
+import io.cairn.internal.TaskGroup;
 import io.cairn.spi.environment.EventLog;
-import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.environment.Scheduler;
@@ -23,8 +23,7 @@ public final class JournalOpening {
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Journal journal;
-  private final Scheduler scheduler;
-  private final Lane lane;
+  private final TaskGroup tasks;
   private final Outage outage;
   private final long clusterIfNew;
   private final long epochIfNew;
@@ -35,8 +34,7 @@ public final class JournalOpening {
    */
   public JournalOpening(Journal journal, Scheduler scheduler, EventLog log, Rng rng) {
     this.journal = journal;
-    this.scheduler = scheduler;
-    this.lane = scheduler.lane("journal-opening");
+    this.tasks = new TaskGroup(scheduler, scheduler.lane("journal-opening"));
     this.outage = new Outage(log, journal.location());
     this.clusterIfNew = rng.next() | 1;
     this.epochIfNew = rng.next() | 1;
@@ -47,33 +45,30 @@ public final class JournalOpening {
    */
   @OnLane("any")
   public CompletableFuture<Long> open(CompletableFuture<?> stop) {
-    CompletableFuture<Long> cluster = new CompletableFuture<>();
-    ask(() -> journal.create(clusterIfNew, 0, 1, epochIfNew), cluster, stop);
-    return cluster;
+    return ask(() -> journal.create(clusterIfNew, 0, 1, epochIfNew), stop);
   }
 
   /** Like {@link #open}, but the result is empty if the journal does not exist. */
   @OnLane("any")
   public CompletableFuture<OptionalLong> find(CompletableFuture<?> stop) {
-    CompletableFuture<OptionalLong> cluster = new CompletableFuture<>();
-    ask(journal::findCluster, cluster, stop);
-    return cluster;
+    return ask(journal::findCluster, stop);
   }
 
-  private <T> void ask(
-      Supplier<CompletionStage<T>> query, CompletableFuture<T> result, CompletableFuture<?> stop) {
-    var _ =
-        query
-            .get()
-            .whenComplete((found, failure) ->
-                lane.execute(() -> {
-                  if (failure == null) {
-                    outage.ended(true);
-                    result.complete(found);
-                  } else if (!stop.isDone()) {
-                    outage.failed(JournalException.describe(failure));
-                    var _ = scheduler.after(RETRY_NANOS, lane, () -> ask(query, result, stop));
-                  }
-                }));
+  private <T> CompletableFuture<T> ask(
+      Supplier<CompletionStage<T>> query, CompletableFuture<?> stop) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    var _ = stop.whenComplete((_, _) -> tasks.stop());
+    tasks.whenDone(
+        tasks.retry(RETRY_NANOS, query, this::goesOn),
+        (found, _) -> {
+          outage.ended(true);
+          result.complete(found);
+        });
+    return result;
+  }
+
+  private boolean goesOn(Throwable failure) {
+    outage.failed(JournalException.describe(failure));
+    return true;
   }
 }

@@ -58,7 +58,7 @@ final class Reachability {
     this.reportedNanos = reachedNanos;
   }
 
-  @OnLane("network")
+  @OnLane("any")
   void received(long from, Bytes report) {
     ByteBuffer in = report.asByteBuffer();
     reports.put(from, new Report(in.getLong(), in.get() != 0, environment.time().nanos()));

@@ -61,7 +61,7 @@ public final class SeenFile {
   }
 
   /** Reads how far a stopped member has come. The result is empty if that is unknown. */
-  @OnLane("start")
+  @OnLane("caller")
   public static Optional<Seen> find(Disk disk) throws IOException {
     long lost;
     try {
@@ -73,7 +73,7 @@ public final class SeenFile {
   }
 
   /** Makes a stopped member forget its journal, and everything after {@code seed}. */
-  @OnLane("start")
+  @OnLane("caller")
   public static void reset(Disk disk, Seen seed) throws IOException {
     new EpochFile(0, 0).write(disk);
     try (DiskFile file = open(disk)) {

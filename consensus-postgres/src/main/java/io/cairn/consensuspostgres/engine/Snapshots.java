@@ -131,24 +131,24 @@ final class Snapshots {
    * snapshot transfer but does not stop the member.
    */
   private <T> void then(CompletionStage<T> stage, CompletableFuture<?> done, Consumer<T> step) {
-    var _ =
-        stage.whenComplete((result, failure) ->
-            lane.execute(() -> {
-              if (stopped) {
-                return;
-              }
-              Throwable problem = failure;
-              if (problem == null) {
-                try {
-                  step.accept(result);
-                  return;
-                } catch (RuntimeException e) {
-                  problem = e;
-                }
-              }
-              close();
-              done.completeExceptionally(problem);
-            }));
+    lane.whenDone(
+        stage,
+        (result, failure) -> {
+          if (stopped) {
+            return;
+          }
+          Throwable problem = failure;
+          if (problem == null) {
+            try {
+              step.accept(result);
+              return;
+            } catch (RuntimeException e) {
+              problem = e;
+            }
+          }
+          close();
+          done.completeExceptionally(problem);
+        });
   }
 
   private void close() {

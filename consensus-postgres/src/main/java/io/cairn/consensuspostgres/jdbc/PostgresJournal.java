@@ -7,8 +7,8 @@ import io.cairn.consensuspostgres.journal.JournalException;
 import io.cairn.consensuspostgres.journal.Request;
 import io.cairn.consensuspostgres.journal.Response;
 import io.cairn.consensuspostgres.journal.StoredSnapshot;
+import io.cairn.internal.TaskGroup;
 import io.cairn.spi.environment.EventLog;
-import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
@@ -54,12 +54,12 @@ public final class PostgresJournal implements Journal {
   }
 
   private final Database database;
-  private final Scheduler scheduler;
+
   private final TimeSource time;
   private final ServerWarnings warnings;
   private final Schema schema;
   private final ServerCheck check;
-  private final Lane watchdog;
+  private final TaskGroup watchdog;
   private final Session exchanges;
   private final Session housekeeping;
   private final String exchangeQuery;
@@ -67,13 +67,10 @@ public final class PostgresJournal implements Journal {
   // When the standbys were last checked. Only the lane of the exchanges changes this field.
   private long checkedNanos;
 
-  // Set by close() and read by the watchdog lane.
-  private volatile boolean closed;
-
   /** Creates the journal client and its lanes. The database connections are opened on first use. */
   public PostgresJournal(Database database, Scheduler scheduler, TimeSource time, EventLog log) {
     this.database = database;
-    this.scheduler = scheduler;
+
     this.time = time;
     checkedNanos = time.nanos();
     warnings = new ServerWarnings(database, log);
@@ -86,16 +83,9 @@ public final class PostgresJournal implements Journal {
         new Session(
             database, check, host, scheduler.lane("postgres-snapshots"), time, HOUSEKEEPING_NANOS);
     exchangeQuery = call("exchange", 15);
-    watchdog = scheduler.lane("postgres-timeouts");
-    watchdog.execute(this::watch);
-  }
-
-  private void watch() {
-    exchanges.watch();
-    housekeeping.watch();
-    if (!closed) {
-      var _ = scheduler.after(WATCH_NANOS, watchdog, this::watch);
-    }
+    watchdog = new TaskGroup(scheduler, scheduler.lane("postgres-timeouts"));
+    watchdog.every(WATCH_NANOS, exchanges::watch);
+    watchdog.every(WATCH_NANOS, housekeeping::watch);
   }
 
   @Override
@@ -292,7 +282,7 @@ public final class PostgresJournal implements Journal {
 
   @Override
   public void close() {
-    closed = true;
+    watchdog.stop();
     exchanges.close();
     housekeeping.close();
   }

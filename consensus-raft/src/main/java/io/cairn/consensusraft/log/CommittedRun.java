@@ -37,10 +37,8 @@ public final class CommittedRun {
       this.inForce = inForce;
     }
 
-    /**
-     * Returns the configuration in force, which may be slightly ahead of the state machine. Any
-     * thread may call this method.
-     */
+    /** Returns the configuration in force, which may be slightly ahead of the state machine. */
+    @OnLane("any")
     Configuration inForce() {
       return inForce;
     }

@@ -10,6 +10,7 @@ import io.cairn.consensusraft.wal.WalIdentity;
 import io.cairn.consensusraft.wal.WalOptions;
 import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.consensus.ConsensusOptions;
+import io.cairn.spi.environment.ActsAs;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
@@ -72,6 +73,7 @@ public final class FetchLog {
    * @param leaderTerm the term of the leader that sent the snapshot
    * @return false if the snapshot ends before the log begins; nothing is written then
    */
+  @ActsAs("log")
   public boolean adopt(SnapshotPoint point, long leaderTerm) throws IOException {
     if (point.index() < found.cutIndex()) {
       return false;
@@ -97,6 +99,7 @@ public final class FetchLog {
   }
 
   /** Closes the log's files. */
+  @ActsAs("log")
   public void close() throws IOException {
     wal.close();
   }

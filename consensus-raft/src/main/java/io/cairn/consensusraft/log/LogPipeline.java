@@ -4,6 +4,7 @@ package io.cairn.consensusraft.log;
 import io.cairn.consensusraft.core.Input;
 import io.cairn.consensusraft.inbox.Inbox;
 import io.cairn.consensusraft.inbox.RaftRequests;
+import io.cairn.spi.environment.ActsAs;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Scheduler;
@@ -67,6 +68,7 @@ public final class LogPipeline {
     return inline;
   }
 
+  @ActsAs("log")
   public void onLog(Task task) {
     run(logLane, task);
   }
@@ -99,6 +101,7 @@ public final class LogPipeline {
     }
   }
 
+  @ActsAs("apply")
   public void onApply(Task task) {
     run(applyLane, task);
   }
@@ -124,6 +127,7 @@ public final class LogPipeline {
   }
 
   /** Runs the final task, which has no result. No work is accepted afterwards. */
+  @ActsAs("log")
   public void finish(Runnable last) {
     if (inline) {
       last.run();

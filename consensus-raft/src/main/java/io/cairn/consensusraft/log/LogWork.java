@@ -89,6 +89,7 @@ public final class LogWork {
    * Queues a log write. The raft lane calls this method and then schedules {@link #persist} on the
    * log lane.
    */
+  @OnLane("raft")
   public void enqueue(Persist persist) {
     queue.add(persist);
   }
@@ -170,7 +171,8 @@ public final class LogWork {
     }
   }
 
-  /** Reports a completed sync, and returns its duration. Any thread may call this. */
+  /** Reports a completed sync, and returns its duration. */
+  @OnLane("any")
   private long synced(long token, long begunNanos) {
     long nanos = time.nanos() - begunNanos;
     metrics.logSyncs.record(nanos);
@@ -191,10 +193,8 @@ public final class LogWork {
     throw exit.fail("cannot write the log; its content is unknown, so the member stops", cause);
   }
 
-  /**
-   * Returns the duration of the latest sync that {@link #persist} performed. Any thread may call
-   * this method.
-   */
+  /** Returns the duration of the latest sync that {@link #persist} performed. */
+  @OnLane("any")
   long lastSyncNanos() {
     return lastSyncNanos;
   }
@@ -259,7 +259,8 @@ public final class LogWork {
     }
   }
 
-  /** The bytes written to the log. Any thread may call this. */
+  /** The bytes written to the log. */
+  @OnLane("any")
   public long writtenBytes() {
     return wal.writtenBytes();
   }

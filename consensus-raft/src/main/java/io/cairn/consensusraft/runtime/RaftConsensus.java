@@ -31,6 +31,7 @@ import io.cairn.consensusraft.snapshot.TransferMetrics;
 import io.cairn.consensusraft.wire.ChangeFormat;
 import io.cairn.consensusraft.wire.FrameCodec;
 import io.cairn.internal.LazyLane;
+import io.cairn.internal.UniqueLanes;
 import io.cairn.spi.consensus.AbstainingConsensus;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.ConfigurationChange;
@@ -45,6 +46,7 @@ import io.cairn.spi.consensus.Proposal;
 import io.cairn.spi.consensus.QuorumConsensus;
 import io.cairn.spi.consensus.SnapshotSink;
 import io.cairn.spi.consensus.StateMachine;
+import io.cairn.spi.environment.ActsAs;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
@@ -85,6 +87,7 @@ public final class RaftConsensus
   private final RaftSizes sizes;
   private final Disk disk;
   private final Scheduler scheduler;
+  private final LazyLane segmentLane;
   private final TimeSource time;
   private final Rng rng;
   private final EventLog events;
@@ -139,13 +142,14 @@ public final class RaftConsensus
     this.options = options;
     this.sizes = sizes;
     this.disk = disk;
-    this.scheduler = scheduler;
+    this.scheduler = new UniqueLanes(scheduler);
     this.time = time;
     this.rng = rng;
     this.events = events;
     this.exit = exit;
     this.network = network;
-    this.raftLane = scheduler.lane("raft");
+    this.segmentLane = new LazyLane(this.scheduler, "wal-segments");
+    this.raftLane = this.scheduler.lane("raft");
     this.inbox =
         new Inbox(
             raftLane,
@@ -207,6 +211,7 @@ public final class RaftConsensus
   }
 
   @Override
+  @ActsAs("any")
   public StoredLog readLog(AppliedPoint applied) {
     PeerIncarnations records = openRecords();
     LogOpening.Opened opened = openLog(applied, records);
@@ -275,7 +280,7 @@ public final class RaftConsensus
             options,
             sizes.wal(),
             disk,
-            scheduler.lane("wal-segments"),
+            segmentLane.get(),
             events,
             applied,
             records.committed(),
@@ -286,6 +291,7 @@ public final class RaftConsensus
   }
 
   @Override
+  @ActsAs("any")
   public void start(StateMachine machine) {
     if (loop != null) {
       throw new IllegalStateException("already started");
@@ -382,17 +388,12 @@ public final class RaftConsensus
   }
 
   @Override
+  @ActsAs("any")
   public CompletionStage<Void> fetchSnapshot(Supplier<SnapshotSink> sinks) {
     PeerIncarnations records = openRecords();
     checkOwnDirectory(records);
     FetchLog opened =
-        FetchLog.open(
-            options,
-            sizes.wal(),
-            disk,
-            scheduler.lane("wal-segments"),
-            events,
-            records.committed());
+        FetchLog.open(options, sizes.wal(), disk, segmentLane.get(), events, records.committed());
     recordRun(
         records, opened.found().lastIndex(), opened.found().hardState().commit(), opened::close);
     // The configuration identifies each member's data directory. Take the configuration from the

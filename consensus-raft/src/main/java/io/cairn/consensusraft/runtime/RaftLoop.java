@@ -277,12 +277,14 @@ final class RaftLoop {
     return stopped;
   }
 
-  /** Reports the loop's counters. Any thread may call this. */
+  /** Reports the loop's counters. */
+  @OnLane("any")
   void collect(MetricSink sink) {
     reads.collect(sink);
   }
 
   /** Returns the status publisher. Any thread may call its accessors. */
+  @OnLane("any")
   StatusPublisher statusPublisher() {
     return statusPublisher;
   }

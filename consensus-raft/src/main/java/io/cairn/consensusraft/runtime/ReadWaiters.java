@@ -107,7 +107,8 @@ final class ReadWaiters {
     }
   }
 
-  /** Reports the number of failed reads. Any thread may call this. */
+  /** Reports the number of failed reads. */
+  @OnLane("any")
   void collect(MetricSink sink) {
     sink.counter("etcd_server_read_indexes_failed_total", "Read index requests that failed.")
         .add(failed.sum());

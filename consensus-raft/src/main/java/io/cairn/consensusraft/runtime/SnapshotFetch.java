@@ -21,6 +21,7 @@ import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.consensus.ConsensusOptions;
 import io.cairn.spi.consensus.SnapshotSink;
+import io.cairn.spi.environment.ActsAs;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.ProcessExit;
@@ -166,6 +167,7 @@ final class SnapshotFetch implements SnapshotOutcomes {
             IncarnationGuard.refused(options.memberId()), new IncarnationGuard.Refused(why)));
   }
 
+  @ActsAs("apply")
   private void install(ReceivedSnapshot snapshot) {
     try {
       if (stopped || fetched.isDone() || !parts.log().adopt(snapshot.point(), snapshot.term())) {

@@ -54,17 +54,20 @@ final class StatusPublisher {
             Leadership.NONE, core.role().commit(), core.applied(), publishedConfiguration);
   }
 
-  /** See {@link Consensus#tryReadIndex}. Any thread may call this. */
+  /** See {@link Consensus#tryReadIndex}. */
+  @OnLane("any")
   long readable() {
     return readable;
   }
 
-  /** See {@link Consensus#status}. Any thread may call this. */
+  /** See {@link Consensus#status}. */
+  @OnLane("any")
   ConsensusStatus status() {
     return status;
   }
 
-  /** See {@link Consensus#acknowledgedIndex}. Any thread may call this. */
+  /** See {@link Consensus#acknowledgedIndex}. */
+  @OnLane("any")
   long acknowledged(long member) {
     long[] known = acknowledged;
     for (int i = 0; i < known.length; i += 2) {

@@ -407,7 +407,8 @@ public final class Wal implements AutoCloseable {
     return new WalReader(segments).read(runs.from(from), from, bytesMax);
   }
 
-  /** The bytes written since the log was opened. Any thread may call this. */
+  /** The bytes written since the log was opened. */
+  @OnLane("any")
   public long writtenBytes() {
     return writtenBytes.sum();
   }

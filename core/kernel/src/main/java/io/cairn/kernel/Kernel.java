@@ -2,6 +2,7 @@
 package io.cairn.kernel;
 
 import io.cairn.internal.Probe;
+import io.cairn.internal.UniqueLanes;
 import io.cairn.kernel.access.AuthFacade;
 import io.cairn.kernel.admission.HeapShares;
 import io.cairn.kernel.admission.WriteAdmission;
@@ -28,8 +29,8 @@ import io.cairn.kernel.lease.LeaseRegistry;
 import io.cairn.kernel.maintenance.AutoCompaction;
 import io.cairn.kernel.maintenance.CorruptionAlarm;
 import io.cairn.kernel.maintenance.DamagedStorage;
-import io.cairn.kernel.maintenance.HistoryComparison;
 import io.cairn.kernel.maintenance.MaintenanceFacade;
+import io.cairn.kernel.maintenance.WindowComparison;
 import io.cairn.kernel.metrics.RequestMetrics;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.options.SpareMemory;
@@ -54,6 +55,7 @@ import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.Authenticator;
 import io.cairn.spi.auth.LoginAuthenticator;
 import io.cairn.spi.consensus.Consensus;
+import io.cairn.spi.environment.ActsAs;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Rng;
@@ -104,7 +106,12 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
       RequestTracer tracer,
       KernelOptions.Warnings warnings,
       TimeSource leaseTime,
-      SpareMemory spareMemory) {}
+      SpareMemory spareMemory) {
+    /** An environment serves one kernel, which creates each of its lanes once. */
+    public Environment {
+      scheduler = new UniqueLanes(scheduler);
+    }
+  }
 
   /**
    * The components from which a kernel is assembled.
@@ -159,7 +166,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   private final MaintenanceFacade maintenance;
   private final RevisionRaise raise;
   private final MemberLifecycle memberLifecycle;
-  private final HistoryComparison historyComparison;
+  private final WindowComparison comparison;
   private final CorruptionAlarm corruptionAlarm;
   private final MetricSource metrics;
   private final ServiceContext context;
@@ -178,6 +185,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
    *     engine then belongs to the caller again
    * @throws IllegalStateException if the engine has a layout that this version does not read
    */
+  @ActsAs("any")
   public static Kernel open(
       KernelOptions options, Policy policy, Parts parts, Environment environment) {
     Replica replica = Replica.open(options, policy, parts, environment);
@@ -240,6 +248,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
             callers,
             scheduler,
             background,
+            replica.tasks,
             environment.time(),
             environment.log());
     this.availability =
@@ -311,8 +320,8 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
             policy.labels(),
             cluster,
             () -> replica.whenDamaged.soundness() instanceof PeerResponse.Sound);
-    this.historyComparison =
-        new HistoryComparison(context, maintenance, replica.members, calls, replica.whenDamaged);
+    this.comparison =
+        new WindowComparison(context, maintenance, replica.members, calls, replica.whenDamaged);
     this.corruptionAlarm = new CorruptionAlarm(context, replica.alarms);
     calls.serve(this::serve);
     AutoCompaction autoCompaction =
@@ -321,9 +330,8 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
             statePublisher,
             memberStatus,
             proposer,
-            scheduler,
+            replica.tasks,
             environment.time(),
-            background,
             environment.log());
     this.metrics =
         new KernelMetrics(options, replica, consensus, requests, lease, watch, cluster, callers);
@@ -352,12 +360,10 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
     parts.onStart(replica.transfers::start);
     parts.onStart(lease::start);
     parts.onStop(cluster::stop);
-    parts.onStop(corruptionAlarm::stop);
-    parts.add(historyComparison::start, historyComparison::stop);
-    parts.add(autoCompaction::start, autoCompaction::stop);
-    parts.onStop(memberLifecycle::stop);
-    scrub.ifPresent(each -> parts.add(() -> each.start(rng.split("scrub")), each::stop));
-    parts.onStop(replica.whenDamaged::stop);
+    parts.onStart(comparison::start);
+    parts.onStart(autoCompaction::start);
+    scrub.ifPresent(each -> parts.onStart(() -> each.start(rng.split("scrub"))));
+    parts.onStop(replica.tasks::stop);
     parts.add(availability::start, availability::stop);
     return parts;
   }
@@ -373,6 +379,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   }
 
   /** A member that has not received the member list yet learns at {@code contacts} of a removal. */
+  @ActsAs("any")
   public CompletionStage<Void> start(List<String> contacts) {
     lifecycle.start();
     return memberLifecycle.start(contacts).thenRun(this::started);
@@ -382,6 +389,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
    * A variant of {@link #start} for a {@link io.cairn.spi.consensus.SharedLogConsensus}. The member
    * first adds itself to the cluster with these peer URLs.
    */
+  @ActsAs("any")
   public CompletionStage<Void> startAndRegister(List<String> peerUrls) {
     lifecycle.start();
     return memberLifecycle.register(peerUrls).thenRun(this::started);
@@ -407,7 +415,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
    * @return the ids of the members with different data; completed on a lane
    */
   public CompletionStage<List<Long>> findDifferingMembers() {
-    return historyComparison.findDifferingMembers();
+    return comparison.findDifferingMembers();
   }
 
   private void shareHeap(ClientMemory clients, AccessControl access) {
@@ -453,11 +461,10 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
       case PeerRequest.TimeToLive question -> lease.serve(question);
       case PeerRequest.Promote promotion -> cluster.serve(promotion);
       case PeerRequest.Inspect question -> peerInspection.serve(question);
-      case PeerRequest.CompactionHash _ ->
-          CompletableFuture.completedFuture(new PeerResponse.NotNow());
-      case PeerRequest.ContentHash question -> historyComparison.serve(question);
-      case PeerRequest.WindowHash window -> historyComparison.windows().serve(window);
-      case PeerRequest.Compared progress -> historyComparison.windows().serve(progress);
+
+      case PeerRequest.ContentHash question -> comparison.serve(question);
+      case PeerRequest.WindowHash window -> comparison.serve(window);
+      case PeerRequest.Compared progress -> comparison.serve(progress);
       case PeerRequest.Soundness _ ->
           CompletableFuture.completedFuture(replica.whenDamaged.soundness());
       case PeerRequest.Serving _ -> CompletableFuture.completedFuture(availability.report());
@@ -478,6 +485,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
 
   /** Releases all resources. All reads must have finished. */
   @Override
+  @ActsAs("any")
   public void close() {
     replica.close();
   }
@@ -487,7 +495,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
     metrics.collect(sink);
     admission.collect(sink);
     rivals().collect(sink);
-    historyComparison.windows().collect(sink);
+    comparison.collect(sink);
     replica.throttling.collect(sink);
     scrub.ifPresent(running -> running.collect(sink));
   }

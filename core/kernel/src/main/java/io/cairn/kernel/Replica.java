@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel;
 
+import io.cairn.internal.TaskGroup;
 import io.cairn.kernel.admission.SpaceAccount;
 import io.cairn.kernel.apply.Compactor;
 import io.cairn.kernel.apply.KeySpace;
@@ -33,6 +34,7 @@ import io.cairn.kernel.state.StateStore;
 import io.cairn.kernel.state.StoreRetirement;
 import io.cairn.kernel.state.StoredRecords;
 import io.cairn.kernel.state.Throttling;
+import io.cairn.spi.environment.ActsAs;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
@@ -61,6 +63,7 @@ final class Replica implements AutoCloseable {
   final EngineSnapshots transfers;
   final ReplicatedState machine;
   final Lane background;
+  final TaskGroup tasks;
   final ProposalTraces traces;
   final ChangeJournal journal;
   final DamagedStorage whenDamaged;
@@ -146,6 +149,7 @@ final class Replica implements AutoCloseable {
     memberStatus.disputed(alarms.isDisputed());
     statePublisher.listen((_, _) -> memberStatus.disputed(alarms.isDisputed()));
     this.background = background;
+    this.tasks = new TaskGroup(scheduler, background);
     this.traces =
         new ProposalTraces(environment.tracer(), memberStatus, new PeerCalls(parts.network()));
     this.whenDamaged =
@@ -153,7 +157,7 @@ final class Replica implements AutoCloseable {
             memberStatus,
             parts.consensus(),
             parts.network(),
-            scheduler,
+            tasks,
             background,
             environment.log(),
             policy.rebuild().map(this::withoutSnapshots));
@@ -252,6 +256,7 @@ final class Replica implements AutoCloseable {
   }
 
   /** Stops compaction, and makes all applied entries durable in the engine. */
+  @ActsAs("apply")
   void stop() {
     compactor.stop();
     flush.makeDurable();

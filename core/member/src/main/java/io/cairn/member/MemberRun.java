@@ -5,6 +5,7 @@ import static io.cairn.spi.environment.EventLog.field;
 
 import dagger.Lazy;
 import io.cairn.archive.archiver.Archiver;
+import io.cairn.internal.Callbacks;
 import io.cairn.kernel.Kernel;
 import io.cairn.kernel.cluster.Departure;
 import io.cairn.kernel.cluster.FirstUse;
@@ -161,7 +162,7 @@ public final class MemberRun implements AutoCloseable {
     // A callback on stopRequested itself would keep this run's memory reachable after a restart.
     var _ =
         CompletableFuture.anyOf(stopRequested, result)
-            .whenCompleteAsync((_, _) -> steps.end(new StartResult.Stopped()), executor);
+            .whenComplete((_, _) -> executor.execute(() -> steps.end(new StartResult.Stopped())));
     return result;
   }
 
@@ -235,7 +236,8 @@ public final class MemberRun implements AutoCloseable {
     host.publish(kernel());
     archiver = parts.archiver.get();
     StoreFutures.relay(kernel().departed(), departed);
-    var _ = kernel().rivals().found().thenRun(() -> host.addCheck("rival", kernel().rivals()));
+    Callbacks.whenDone(
+        kernel().rivals().found(), log, (_, _) -> host.addCheck("rival", kernel().rivals()));
     host.opened(kernel());
     announced = replication.start(kernel()).toCompletableFuture();
     home.recordFirstStart();

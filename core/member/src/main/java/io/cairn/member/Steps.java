@@ -2,6 +2,7 @@
 package io.cairn.member;
 
 import io.cairn.spi.consensus.ConsensusException;
+import io.cairn.spi.environment.ActsAs;
 import io.cairn.spi.storage.StorageException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,6 +29,7 @@ record Steps(
    * Runs {@code next} when {@code awaited} is complete, which may be at once. If it fails, so does
    * the start.
    */
+  @ActsAs("any")
   <T extends @Nullable Object> void after(CompletableFuture<T> awaited, Step<T> next) {
     if (result.isDone()) {
       return;

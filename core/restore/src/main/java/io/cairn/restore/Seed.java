@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Turns the engine of a stopped member into the first state of a new cluster. */
-@OnLane("start")
+@OnLane("caller")
 public final class Seed {
   private Seed() {}
 

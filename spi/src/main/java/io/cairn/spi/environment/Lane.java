@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.spi.environment;
 
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A serial queue of tasks (X2, X3).
  *
@@ -18,4 +23,16 @@ public interface Lane {
    * stopped.
    */
   void execute(Runnable task);
+
+  /**
+   * Runs {@code callback} as a task when {@code stage} has completed. A callback of the stage
+   * itself would hide its exception in another stage; a task's exception is reported (X3). The
+   * failure is not wrapped in a {@link CompletionException}.
+   */
+  default <T> void whenDone(CompletionStage<T> stage, BiConsumer<T, @Nullable Throwable> callback) {
+    stage.whenComplete((result, failure) -> {
+      Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;
+      execute(() -> callback.accept(result, cause == null ? failure : cause));
+    });
+  }
 }

@@ -47,7 +47,7 @@ public interface PeerNetwork {
 
   /** Responds to processes that ask to become members. */
   @FunctionalInterface
-  @OnLane("network")
+  @OnLane("peer-network")
   interface JoinResponder {
     /**
      * Responds to one request; the stage may fail.
@@ -62,7 +62,7 @@ public interface PeerNetwork {
   }
 
   /** Observes the state of the connections to peers. */
-  @OnLane("network")
+  @OnLane("peer-network")
   interface Watcher {
     /**
      * Reports that a connection with {@code member} is established. The member's messages come from

@@ -13,7 +13,7 @@ import io.cairn.spi.environment.ThreadSafe;
 public interface UnknownCallers {
   /** Learns of each refused call. The caller has not proven its ids. */
   @FunctionalInterface
-  @OnLane("network")
+  @OnLane("peer-network")
   interface Listener {
     /** Reports a call from the host {@code address}; must return quickly. */
     void called(long member, String address);

@@ -76,7 +76,7 @@ final class LocalMember {
    */
   static CompletableFuture<Void> start(MemberRun member, Scheduler scheduler) {
     return member
-        .start(Optional.empty(), scheduler.lane("join")::execute, new CompletableFuture<>())
+        .start(Optional.empty(), scheduler.lane("start")::execute, new CompletableFuture<>())
         .thenAccept(result -> {
           if (result instanceof StartResult.Refused refused) {
             throw new IllegalStateException(refused.message(), refused.cause());

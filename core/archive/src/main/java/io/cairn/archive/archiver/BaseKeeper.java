@@ -127,18 +127,21 @@ final class BaseKeeper implements Merger.Bases {
   /**
    * Starts merging deltas and deleting expired objects. Deletion cannot wait for the first {@link
    * #wake}, which follows the upload of a delta: if the object store is full, no upload succeeds
-   * until space is freed. Any thread may call this method.
+   * until space is freed.
    */
+  @OnLane("any")
   void start() {
     lane.execute(() -> worker.after(FIRST_EXPIRY_NANOS, this::expireOnly));
     lane.execute(merger::resumeLater);
   }
 
+  @OnLane("any")
   Timeline timeline() {
     return timeline;
   }
 
-  /** Reports the newest delta. Any thread may call this method. */
+  /** Reports the newest delta. */
+  @OnLane("any")
   void deltasReached(Segment head, boolean mayNeedBase) {
     merger.deltasReached(head);
     if (mayNeedBase) {
@@ -157,7 +160,8 @@ final class BaseKeeper implements Merger.Bases {
     wake();
   }
 
-  /** Schedules a check of whether a new base is needed. Any thread may call it. */
+  /** Schedules a check of whether a new base is needed. */
+  @OnLane("any")
   private void wake() {
     lane.execute(() -> {
       if (upload == null) {
@@ -166,10 +170,8 @@ final class BaseKeeper implements Merger.Bases {
     });
   }
 
-  /**
-   * Stops this keeper. Any thread may call this method. A later retention pass deletes the parts of
-   * an unfinished base.
-   */
+  /** Stops this keeper. A later retention pass deletes the parts of an unfinished base. */
+  @OnLane("any")
   void end() {
     worker.end();
     merger.end();

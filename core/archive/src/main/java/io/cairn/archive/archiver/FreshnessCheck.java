@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.archive.archiver;
 
+import io.cairn.internal.TaskGroup;
 import io.cairn.kernel.ArchiveSources;
 import io.cairn.kernel.request.ServiceContext;
-import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Scheduler;
 import java.util.concurrent.TimeUnit;
@@ -18,50 +18,40 @@ final class FreshnessCheck {
   private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final ArchiveSources sources;
-  private final Lane lane;
+  private final TaskGroup tasks;
 
   private Scheduler.Cancellable timer = () -> {};
   private boolean waiting;
-  private boolean stopped;
 
   /** Creates a check that runs while a leader is known. */
   FreshnessCheck(ArchiveSources sources) {
     this.sources = sources;
-    this.lane = sources.context().scheduler().lane("archive-clock");
-    sources.context().memberStatus().listen(_ -> lane.execute(this::check));
+    Scheduler scheduler = sources.context().scheduler();
+    this.tasks = new TaskGroup(scheduler, scheduler.lane("archive-clock"));
+    sources.context().memberStatus().listen(_ -> tasks.execute(this::check));
   }
 
-  /** Any thread may call this method. */
+  @OnLane("any")
   void stop() {
-    lane.execute(() -> stopped = true);
+    tasks.stop();
   }
 
   private void check() {
     ServiceContext context = sources.context();
-    if (waiting || stopped || context.memberStatus().leadership().leader() == 0) {
+    if (waiting || context.memberStatus().leadership().leader() == 0) {
       return;
     }
     timer.cancel();
     waiting = true;
     long nanos = sources.nanos();
-    var _ =
-        context
-            .barrier()
-            .pass()
-            .whenCompleteAsync(
-                (state, failure) -> {
-                  if (failure == null) {
-                    sources.journal().confirm(state.appliedIndex(), nanos);
-                  }
-                  waiting = false;
-                  timer =
-                      context
-                          .scheduler()
-                          .after(
-                              Math.max(0, nanos + INTERVAL_NANOS - sources.nanos()),
-                              lane,
-                              this::check);
-                },
-                lane::execute);
+    tasks.whenDone(
+        context.barrier().pass(),
+        (state, failure) -> {
+          if (failure == null) {
+            sources.journal().confirm(state.appliedIndex(), nanos);
+          }
+          waiting = false;
+          timer = tasks.after(Math.max(0, nanos + INTERVAL_NANOS - sources.nanos()), this::check);
+        });
   }
 }

@@ -95,12 +95,13 @@ final class Merger {
     }
   }
 
-  /** Reports the newest delta, which is never merged. Any thread may call this method. */
+  /** Reports the newest delta, which is never merged. */
+  @OnLane("any")
   void deltasReached(Segment newest) {
     head = newest;
   }
 
-  /** Any thread may call this method. */
+  @OnLane("any")
   void end() {
     worker.end();
   }

@@ -42,7 +42,7 @@ final class UploadCheck {
     lane.execute(() -> worker.run(this::begin));
   }
 
-  /** Any thread may call this method. */
+  @OnLane("any")
   void end() {
     worker.end();
   }

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * of leadership. At most one step is scheduled at a time. A step that fails is reported and retried
  * with backoff.
  */
-@OnLane("archive or archive-base")
+@OnLane("owner")
 final class Worker {
   private static final long RETRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(8);
@@ -54,17 +54,17 @@ final class Worker {
   /** Runs {@code next} if {@code stage} succeeds, and {@code retry} if the stage fails. */
   void when(CompletionStage<?> stage, Step next, Step retry) {
     timer.cancel();
-    var _ =
-        stage.whenComplete((_, failure) ->
-            lane.execute(() -> {
-              if (failure == null) {
-                run(next);
-              } else {
-                // The stage may have failed because the cluster lost its quorum. The archive is not
-                // at fault in that case, so retry without reporting a failure.
-                after(Scale.nanos(RETRY_NANOS_MIN), retry);
-              }
-            }));
+    lane.whenDone(
+        stage,
+        (_, failure) -> {
+          if (failure == null) {
+            run(next);
+          } else {
+            // The stage may have failed because the cluster lost its quorum. The archive is not
+            // at fault in that case, so retry without reporting a failure.
+            after(Scale.nanos(RETRY_NANOS_MIN), retry);
+          }
+        });
   }
 
   /** Runs {@code step} now. */

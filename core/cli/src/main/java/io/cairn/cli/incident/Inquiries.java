@@ -11,7 +11,6 @@ import io.cairn.operations.inspection.Question;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
-import io.cairn.spi.store.Refusal;
 import java.util.Optional;
 import picocli.CommandLine.ParseResult;
 
@@ -26,7 +25,7 @@ final class Inquiries {
       throw switch (e.refusal()) {
         case Reason.NotBuiltIn _ ->
             new ToolException(
-                "the endpoint is etcd, a proxy of etcd or an older release of Cairn; with those,"
+                "the endpoint is etcd or a proxy of etcd; with those,"
                     + " only 'du --backup' and 'undo' with --deleted, --rev, --backup or an archive"
                     + " work",
                 e);
@@ -42,15 +41,13 @@ final class Inquiries {
     }
   }
 
-  /** The result is empty if the endpoint is etcd, or of a release without the question. */
+  /** The result is empty if the endpoint is etcd. */
   static <T> Optional<T> askIfKnown(CairnClient client, Question question, Class<T> response)
       throws ToolException {
     try {
       return Optional.of(send(client, question, response));
     } catch (ToolException e) {
-      if (e.refusal() instanceof Reason.NotBuiltIn
-          || (e.refusal() instanceof Reason.Refused(Refusal code, String _)
-              && code == Refusal.INVALID_ARGUMENT)) {
+      if (e.refusal() instanceof Reason.NotBuiltIn) {
         return Optional.empty();
       }
       throw e;

@@ -5,7 +5,6 @@ import io.cairn.kernel.cluster.FeatureGate;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.command.FeatureLevel;
 import io.cairn.kernel.request.ServiceContext;
-import io.cairn.kernel.request.StoreFutures;
 import io.cairn.spi.auth.AccessView;
 import io.cairn.spi.auth.LoginAuthenticator;
 import io.cairn.spi.environment.EventLog;
@@ -34,7 +33,9 @@ final class UserBootstrap {
   private final FeatureGate features;
   private final LoginAuthenticator logins;
   private final Supplier<List<AuthRequest>> changes;
-  private final CompletableFuture<Void> done = new CompletableFuture<>();
+
+  // Only the background lane uses this.
+  private int failures;
 
   UserBootstrap(
       ServiceContext context,
@@ -48,52 +49,37 @@ final class UserBootstrap {
   }
 
   CompletableFuture<Void> run() {
-    attempt(1);
-    return done;
+    return context.tasks().retry(RETRY_NANOS, this::attempt, this::goesOn);
   }
 
-  private void attempt(int number) {
+  private CompletableFuture<Void> attempt() {
     AccessView access = context.callers().view();
     if (access.enabled()) {
-      done.complete(null);
-    } else if (!Command.InitialUsers.appliesTo(access)) {
-      // The view may show a part of another member's command. The barrier waits until that command
-      // has been completed or undone.
-      var _ =
-          context
-              .barrier()
-              .pass()
-              .whenComplete((_, failure) -> {
-                if (failure == null && !Command.InitialUsers.appliesTo(context.callers().view())) {
-                  done.complete(null);
-                } else {
-                  retry(number, String.valueOf(failure));
-                }
-              });
-    } else {
-      propose(number);
+      return CompletableFuture.completedFuture(null);
     }
+    if (Command.InitialUsers.appliesTo(access)) {
+      return propose();
+    }
+    // The view may show a part of another member's command. The barrier waits until that command
+    // has been completed or undone.
+    return context
+        .barrier()
+        .pass()
+        .thenCompose(_ ->
+            Command.InitialUsers.appliesTo(context.callers().view())
+                ? propose()
+                : CompletableFuture.allOf());
   }
 
-  private void propose(int number) {
-    var _ =
-        features
-            .require(FeatureLevel.ACCESS_CONTROL)
-            .thenCompose(_ -> hashed(changes.get()))
-            .thenCompose(hashed ->
-                context
-                    .proposer()
-                    .propose(new Command.InitialUsers(hashed))
-                    .thenRun(() -> hashed.forEach(new AuthLog(context.log())::changed)))
-            .whenComplete((_, failure) -> {
-              if (failure == null) {
-                done.complete(null);
-              } else if (isTransient(StoreFutures.cause(failure))) {
-                retry(number, StoreFutures.cause(failure).toString());
-              } else {
-                done.completeExceptionally(StoreFutures.cause(failure));
-              }
-            });
+  private CompletableFuture<Void> propose() {
+    return features
+        .require(FeatureLevel.ACCESS_CONTROL)
+        .thenCompose(_ -> hashed(changes.get()))
+        .thenCompose(hashed ->
+            context
+                .proposer()
+                .propose(new Command.InitialUsers(hashed))
+                .thenRun(() -> hashed.forEach(new AuthLog(context.log())::changed)));
   }
 
   /** Whether the proposal failed because of the cluster's state, and not because of its content. */
@@ -110,15 +96,15 @@ final class UserBootstrap {
         };
   }
 
-  private void retry(int number, String reason) {
-    if (number % ATTEMPTS_PER_WARNING == 0) {
+  private boolean goesOn(Throwable failure) {
+    if (++failures % ATTEMPTS_PER_WARNING == 0) {
       context
           .log()
           .warn(
               "clients are not served until the initial users exist",
-              EventLog.field("reason", reason));
+              EventLog.field("reason", failure.toString()));
     }
-    var _ = context.scheduler().after(RETRY_NANOS, context.background(), () -> attempt(number + 1));
+    return isTransient(failure);
   }
 
   /** Hashes one password at a time, because the authenticator's queue is bounded. */

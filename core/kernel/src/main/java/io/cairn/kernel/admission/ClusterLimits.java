@@ -70,13 +70,12 @@ final class ClusterLimits {
   }
 
   private void ask() {
-    var _ =
-        context.scheduler().after(INTERVAL_NANOS, context.background(), () -> isFresh.set(false));
+    context.tasks().after(INTERVAL_NANOS, () -> isFresh.set(false));
     List<Long> others = listOthers();
     poll.retain(others);
     publish();
     for (long member : others) {
-      var _ = poll.ask(member).thenRunAsync(this::publish, context.background()::execute);
+      context.tasks().whenDone(poll.ask(member), (_, _) -> publish());
     }
   }
 

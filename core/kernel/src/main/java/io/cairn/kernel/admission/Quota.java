@@ -119,6 +119,7 @@ final class Quota {
   }
 
   /** Warns if the store does not fit, or if an alarm refuses puts although it does. */
+  @OnLane("any")
   void warnAtStart(boolean isOverQuota) {
     if (isOverQuota) {
       warn(

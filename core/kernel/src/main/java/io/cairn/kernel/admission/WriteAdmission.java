@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.admission;
 
+import io.cairn.internal.Callbacks;
 import io.cairn.internal.LazyLane;
 import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.index.KeyIndex;
@@ -177,7 +178,10 @@ public final class WriteAdmission {
 
   /** Warns if puts will be refused. Call this method when the member has caught up. */
   public void warnIfOverQuota() {
-    var _ = isOverQuota().thenAccept(quota::warnAtStart);
+    Callbacks.whenDone(
+        isOverQuota(),
+        context.log(),
+        (isOver, failure) -> quota.warnAtStart(failure == null && isOver));
   }
 
   /** Names the limits at which this member refuses puts. The texts contain no key. */

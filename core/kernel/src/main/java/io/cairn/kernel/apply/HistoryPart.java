@@ -18,7 +18,7 @@ import java.util.function.BiConsumer;
  * A revision range of the stored history that recovery loads into the key index. For each key, the
  * index keeps the lease from the newest record.
  */
-@OnLane("the one that loads the part")
+@OnLane("owner")
 final class HistoryPart {
   private static final RecordFormat RECORDS = new RecordFormat(Tables.REVISIONS);
 

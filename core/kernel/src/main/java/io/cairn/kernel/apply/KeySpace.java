@@ -458,12 +458,14 @@ public final class KeySpace {
     return found[0];
   }
 
-  /** The number of changes and reads of records so far. Any thread may call this method. */
+  /** The number of changes and reads of records so far. */
+  @OnLane("any")
   long work() {
     return puts.sum() + deletions.sum() + fetches.sum();
   }
 
   /** Reports the key space's operation counters. */
+  @OnLane("any")
   void collect(MetricSink sink) {
     sink.counter("etcd_mvcc_put_total", "Puts that this member has applied.").add(puts.sum());
     sink.counter("etcd_mvcc_delete_total", "Deletes that this member has applied.")

@@ -8,6 +8,7 @@ import io.cairn.kernel.index.KeyIndex;
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.kernel.state.EngineFlusher;
 import io.cairn.kernel.state.Tables;
+import io.cairn.spi.environment.ActsAs;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.storage.Cursor;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * every record is verified. Records beyond the stored revision belong to an entry that was only
  * partly flushed. They are removed, and the log delivers that entry again.
  */
-@OnLane("start")
+@OnLane("caller")
 public final class Recovery {
   /** The version of the layout that this class reads and writes. */
   public static final long FORMAT = 1;
@@ -118,6 +119,7 @@ public final class Recovery {
    * @throws StorageException if the engine fails, or a record is damaged
    * @throws IllegalStateException if the engine has a layout that this version does not read
    */
+  @ActsAs("apply")
   public Recovered run(BiConsumer<Bytes, Bytes> witness) {
     try (StorageView view = engine.view()) {
       long format = number(view, Tables.FORMAT, 0);

@@ -33,6 +33,7 @@ import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.consensus.SnapshotSink;
 import io.cairn.spi.consensus.SnapshotSource;
 import io.cairn.spi.consensus.StateMachine;
+import io.cairn.spi.environment.ActsAs;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.storage.Mutation;
@@ -155,6 +156,7 @@ public final class ReplicatedState implements StateMachine {
   }
 
   @Override
+  @OnLane("any")
   public synchronized AppliedPoint appliedPoint() {
     return appliedIndex == 0
         ? AppliedPoint.ZERO
@@ -192,6 +194,7 @@ public final class ReplicatedState implements StateMachine {
   }
 
   @Override
+  @OnLane("any")
   public void committed(long index, Bytes payload) {
     registries.leases().revocations().committed(index, CommandCodec.revokedLease(payload));
   }
@@ -223,11 +226,13 @@ public final class ReplicatedState implements StateMachine {
   }
 
   @Override
+  @OnLane("snapshot")
   public SnapshotSource sendSnapshot(Bytes resumeFrom) {
     return snapshots.send(resumeFrom);
   }
 
   @Override
+  @OnLane("snapshot")
   public SnapshotSink receiveSnapshot() {
     return snapshots.receive(this);
   }
@@ -286,26 +291,31 @@ public final class ReplicatedState implements StateMachine {
   }
 
   @Override
+  @OnLane("any")
   public long durableIndex() {
     return flush.durableIndex();
   }
 
   @Override
+  @OnLane("any")
   public void makeDurable() {
     flush.makeDurable();
   }
 
   @Override
+  @OnLane("any")
   public void beginMakingDurable() {
     var _ = flush.flushDurably();
   }
 
   @Override
+  @OnLane("any")
   public boolean appliesBeforeLogged() {
     return flush.canHoldMore();
   }
 
   @Override
+  @OnLane("any")
   public void logged(long index) {
     flush.logged(index);
   }
@@ -313,18 +323,21 @@ public final class ReplicatedState implements StateMachine {
   /**
    * Reports the apply metrics. This method takes no lock, because applying may hang on the disk.
    */
+  @OnLane("any")
   public void collect(MetricSink sink) {
     keys.collect(sink);
     metrics.collect(sink);
   }
 
   /** A number that grows while the member works, even within one long command. It takes no lock. */
+  @OnLane("any")
   public long work() {
     return keys.work() + flush.commitCount();
   }
 
   /** Returns the store's revision. The compactor uses it to estimate the write rate. */
   @Override
+  @ActsAs("apply")
   public synchronized long revision() {
     return keys.revision();
   }
@@ -333,6 +346,7 @@ public final class ReplicatedState implements StateMachine {
    * Starts compacting the key index up to {@code compactRevision}. This method runs outside the
    * apply lane.
    */
+  @ActsAs("apply")
   synchronized IndexCompaction beginTrim(long compactRevision) {
     // A snapshot may have been installed since the compactor chose its target, and that snapshot
     // may already be compacted further.
@@ -346,6 +360,7 @@ public final class ReplicatedState implements StateMachine {
    * Whether {@code compaction} can continue. It cannot continue once another compaction has started
    * or a snapshot has been installed.
    */
+  @OnLane("any")
   synchronized boolean isTrimming(IndexCompaction compaction) {
     return compaction == trimming;
   }
@@ -357,6 +372,7 @@ public final class ReplicatedState implements StateMachine {
    * @return true if there is more to do, or if a snapshot was installed meanwhile; false if the
    *     compaction is finished and has been recorded as such
    */
+  @ActsAs("apply")
   synchronized boolean trim(IndexCompaction compaction, int records) {
     if (!isTrimming(compaction)) {
       return true;

@@ -3,14 +3,12 @@ package io.cairn.kernel.cluster;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.internal.TaskGroup;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.command.VersionLabels;
 import io.cairn.kernel.request.Proposer;
-import io.cairn.kernel.request.StoreFutures;
 import io.cairn.spi.environment.EventLog;
-import io.cairn.spi.environment.Lane;
-import io.cairn.spi.environment.Scheduler;
-import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import java.util.List;
@@ -23,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Publishes this member's name, client URLs and version to the cluster, through the log. Retries
  * until the entry has been applied.
  */
-@ThreadSafe
+@OnLane("background")
 public final class AttributesPublisher {
   /**
    * The delay before a retry. It is short, because a failed proposal has usually waited for the
@@ -35,21 +33,17 @@ public final class AttributesPublisher {
   private final Supplier<CompletableFuture<List<String>>> labels;
   private final Proposer proposer;
   private final Supplier<CompletableFuture<Void>> afterwards;
-  private final Scheduler scheduler;
-  private final Lane lane;
+  private final TaskGroup tasks;
   private final EventLog log;
   private final BooleanSupplier knowsCluster;
   private final Supplier<List<String>> unreached;
   private final CompletableFuture<Void> published = new CompletableFuture<>();
 
-  // This state is accessed only on the publisher's lane.
-  private boolean stopped;
-
   /** The sequence number of the latest attempt to publish, or 0 before the first attempt. */
   private long attempt;
 
   /**
-   * Creates a publisher that runs on {@code lane}.
+   * Creates a publisher.
    *
    * @param labels finds, for each attempt, the labels to append to the version
    * @param afterwards completes an attempt, when this member has applied all earlier entries
@@ -62,8 +56,7 @@ public final class AttributesPublisher {
       Supplier<CompletableFuture<List<String>>> labels,
       Proposer proposer,
       Supplier<CompletableFuture<Void>> afterwards,
-      Scheduler scheduler,
-      Lane lane,
+      TaskGroup tasks,
       EventLog log,
       BooleanSupplier knowsCluster,
       Supplier<List<String>> unreached) {
@@ -71,8 +64,7 @@ public final class AttributesPublisher {
     this.labels = labels;
     this.proposer = proposer;
     this.afterwards = afterwards;
-    this.scheduler = scheduler;
-    this.lane = lane;
+    this.tasks = tasks;
     this.log = log;
     this.knowsCluster = knowsCluster;
     this.unreached = unreached;
@@ -84,8 +76,9 @@ public final class AttributesPublisher {
    * @return a future that completes when the cluster has applied the attributes. Completion proves
    *     that this member can serve requests
    */
+  @OnLane("any")
   public CompletableFuture<Void> start() {
-    lane.execute(this::publish);
+    tasks.execute(this::publish);
     return published;
   }
 
@@ -94,31 +87,26 @@ public final class AttributesPublisher {
    * include the pending proposal's entry. This member would then never apply the entry, and would
    * wait until the proposal timed out.
    */
+  @OnLane("any")
   public void snapshotInstalled() {
-    lane.execute(() -> {
+    tasks.execute(() -> {
       if (attempt > 0) {
         publish();
       }
     });
   }
 
-  /** Stops retrying. */
-  public void stop() {
-    lane.execute(() -> stopped = true);
-  }
-
   private void publish() {
-    if (stopped || published.isDone()) {
+    if (published.isDone()) {
       return;
     }
     long number = ++attempt;
-    var _ =
+    tasks.whenDone(
         labels
             .get()
             .thenCompose(found -> proposer.propose(labelled(found)))
-            .thenCompose(_ -> afterwards.get())
-            .whenComplete((_, failure) ->
-                ended(number, failure == null ? null : StoreFutures.cause(failure)));
+            .thenCompose(_ -> afterwards.get()),
+        (_, failure) -> ended(number, failure));
   }
 
   private Command.MemberAttributes labelled(List<String> found) {
@@ -149,7 +137,7 @@ public final class AttributesPublisher {
           field("local-member-attributes", attributesAsText()),
           field("error", describe(failure)),
           field("unreachable-members", unreached.get()));
-      var _ = scheduler.after(RETRY_NANOS, lane, () -> retry(number));
+      tasks.after(RETRY_NANOS, () -> retry(number));
     }
   }
 

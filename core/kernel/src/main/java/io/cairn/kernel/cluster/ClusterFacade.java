@@ -301,35 +301,15 @@ public final class ClusterFacade implements ClusterService {
    * effect.
    */
   CompletableFuture<Membership> propose(Caller caller, MemberChange change) {
-    CompletableFuture<Membership> result = new CompletableFuture<>();
-    propose(caller, change, result, context.time().nanos() + timeoutNanos);
-    return result;
-  }
-
-  private void propose(
-      Caller caller, MemberChange change, CompletableFuture<Membership> result, long untilNanos) {
-    var _ =
-        context
-            .proposer()
-            .proposeChange(change.encode(), Membership.class, caller)
-            .whenComplete((membership, failure) -> {
-              if (failure == null) {
-                result.complete(membership);
-                return;
-              }
-              StoreException refusal = StoreFutures.unwrapped(failure);
-              if (refusal.reason() instanceof Reason.ProposalDropped
-                  && context.time().nanos() - untilNanos < 0) {
-                context
-                    .scheduler()
-                    .after(
-                        LeaderForwarder.PAUSE_MILLIS * NANOS_PER_MILLI,
-                        context.background(),
-                        () -> propose(caller, change, result, untilNanos));
-              } else {
-                result.completeExceptionally(refusal);
-              }
-            });
+    long untilNanos = context.time().nanos() + timeoutNanos;
+    return context
+        .tasks()
+        .retry(
+            LeaderForwarder.PAUSE_MILLIS * NANOS_PER_MILLI,
+            () -> context.proposer().proposeChange(change.encode(), Membership.class, caller),
+            failure ->
+                StoreFutures.unwrapped(failure).reason() instanceof Reason.ProposalDropped
+                    && context.time().nanos() - untilNanos < 0);
   }
 
   private CompletableFuture<Members> done(Membership membership) {

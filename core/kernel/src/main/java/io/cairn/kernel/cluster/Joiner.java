@@ -3,6 +3,7 @@ package io.cairn.kernel.cluster;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.internal.TaskGroup;
 import io.cairn.kernel.command.FeatureLevel;
 import io.cairn.kernel.request.StoreFutures;
 import io.cairn.spi.environment.EventLog;
@@ -201,24 +202,25 @@ public final class Joiner {
       long clusterId,
       long member,
       CompletableFuture<Void> removed) {
-    if (removed.isDone()) {
-      return;
-    }
     long electionNanos = TimeUnit.MILLISECONDS.toNanos(environment.electionMillis());
-    Runnable ask =
+    TaskGroup tasks = new TaskGroup(environment.scheduler(), environment.lane());
+    var _ = removed.whenComplete((_, _) -> tasks.stop());
+    tasks.repeat(
+        electionNanos,
         () -> {
-          var _ =
-              Survey.of(environment.network(), contacts, Survey.timeoutNanos(electionNanos))
-                  .thenAccept(survey -> {
-                    if (survey.running().values().stream()
-                        .anyMatch(each ->
-                            each.clusterId() == clusterId && each.membership().isRemoved(member))) {
-                      removed.complete(null);
-                    }
-                    watchRemoval(environment, contacts, clusterId, member, removed);
-                  });
-        };
-    var _ = environment.scheduler().after(electionNanos, environment.lane(), ask);
+          var survey =
+              Survey.of(environment.network(), contacts, Survey.timeoutNanos(electionNanos));
+          tasks.whenDone(
+              survey,
+              (_, _) -> {
+                if (survey.join().running().values().stream()
+                    .anyMatch(each ->
+                        each.clusterId() == clusterId && each.membership().isRemoved(member))) {
+                  removed.complete(null);
+                }
+              });
+          return survey;
+        });
   }
 
   private void survey() {

@@ -32,9 +32,6 @@ public final class MemberLifecycle {
   private final VersionAgreement agreement;
   private final @Nullable SelfPromotion promotion;
 
-  // Written by the thread that starts the member, and read by the one that stops it.
-  private volatile @Nullable SelfRegistration registration;
-
   /**
    * Creates the instance, which immediately starts serving the cluster description. The member
    * registry must already have been recovered.
@@ -71,19 +68,13 @@ public final class MemberLifecycle {
             () -> FirstUse.confirm(labels, context, members),
             context.proposer(),
             raise::complete,
-            context.scheduler(),
-            context.background(),
+            context.tasks(),
             context.log(),
             () -> !members.membership().members().isEmpty(),
             this::unreached);
     this.agreement =
         new VersionAgreement(
-            members,
-            context.memberStatus(),
-            context.proposer(),
-            context.scheduler(),
-            context.background(),
-            context.log());
+            members, context.memberStatus(), context.proposer(), context.tasks(), context.log());
     context
         .statePublisher()
         .listen((before, after) -> {
@@ -165,9 +156,9 @@ public final class MemberLifecycle {
    * @return a future that completes, on a lane, when this member's attributes have been published
    */
   public CompletableFuture<Void> register(List<String> peerUrls) {
-    SelfRegistration begun = new SelfRegistration(context, members, peerUrls);
-    registration = begun;
-    return begun.start().thenCompose(_ -> start(List.of()));
+    return new SelfRegistration(context, members, peerUrls)
+        .start()
+        .thenCompose(_ -> start(List.of()));
   }
 
   private List<String> unreached() {
@@ -186,19 +177,5 @@ public final class MemberLifecycle {
    */
   public CompletableFuture<Departure> departed() {
     return removalDetector.departed();
-  }
-
-  /** Stops the background membership tasks. */
-  public void stop() {
-    SelfRegistration running = registration;
-    if (running != null) {
-      running.stop();
-    }
-    if (promotion != null) {
-      promotion.stop();
-    }
-    attributesPublisher.stop();
-    agreement.stop();
-    removalDetector.stop();
   }
 }

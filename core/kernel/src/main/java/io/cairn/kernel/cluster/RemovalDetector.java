@@ -56,7 +56,7 @@ final class RemovalDetector implements MemberRegistry.Listener {
   private final CompletableFuture<Departure> departed = new CompletableFuture<>();
 
   // The background lane and the network's lane share these fields. Each changes once.
-  private volatile boolean stopped;
+  private volatile boolean givesWay;
   private volatile boolean replays = true;
 
   /** Where a member asks that has not received the member list yet. Written once, at the start. */
@@ -90,13 +90,13 @@ final class RemovalDetector implements MemberRegistry.Listener {
   void start(List<String> configuredUrls) {
     contacts = configuredUrls;
     long committed = context.consensus().status().committedIndex();
-    context.statePublisher().whenApplied(committed, () -> stopped, _ -> later(0, this::begin));
+    context.statePublisher().whenApplied(committed, this::isOver, _ -> later(0, this::begin));
   }
 
   private void begin() {
     replays = false;
     later(soonNanos, () -> check(false));
-    later(askAfterNanos, this::checkRegularly);
+    context.tasks().every(askAfterNanos, this::checkRegularly);
   }
 
   /** Whether entries that were committed before this start may not be applied yet. */
@@ -125,11 +125,14 @@ final class RemovalDetector implements MemberRegistry.Listener {
   }
 
   private void confirm(CompletableFuture<Void> confirmed, long untilNanos) {
-    var _ =
-        ask(false)
-            .thenAccept(survey -> {
+    CompletableFuture<Survey> survey = ask(false);
+    context
+        .tasks()
+        .whenDone(
+            survey,
+            (_, _) -> {
               boolean isPatient = context.time().nanos() - untilNanos < 0;
-              if (survey.descriptions().values().stream()
+              if (survey.join().descriptions().values().stream()
                   .filter(peer -> peer.clusterId() == context.options().clusterId())
                   .anyMatch(peer -> peer.attempt() != 0 || (isPatient && isUnaware(peer)))) {
                 later(soonNanos, () -> confirm(confirmed, untilNanos));
@@ -147,12 +150,8 @@ final class RemovalDetector implements MemberRegistry.Listener {
         && !own.isRivalOf(peer);
   }
 
-  void stop() {
-    stopped = true;
-  }
-
   private boolean isOver() {
-    return stopped || departed.isDone();
+    return givesWay || departed.isDone();
   }
 
   /** Completes, on a lane, when this member has been removed and must stop. */
@@ -184,11 +183,10 @@ final class RemovalDetector implements MemberRegistry.Listener {
 
   private void checkRegularly() {
     check(context.memberStatus().leadership().leader() == 0 && !isAcceptedByMajority());
-    later(askAfterNanos, this::checkRegularly);
   }
 
   private void check(boolean isAlone) {
-    if (!replays) {
+    if (!replays && !isOver()) {
       var _ = ask(isAlone);
     }
   }
@@ -200,7 +198,7 @@ final class RemovalDetector implements MemberRegistry.Listener {
             task.run();
           }
         };
-    var _ = context.scheduler().after(nanos, context.background(), unlessOver);
+    context.tasks().after(nanos, unlessOver);
   }
 
   /**
@@ -286,7 +284,7 @@ final class RemovalDetector implements MemberRegistry.Listener {
 
   /** The abstention comes first, because the process may end before it records the departure. */
   private void giveWay(ClusterDescription peer, Departure how) {
-    stopped = true;
+    givesWay = true;
     var _ =
         engine
             .map(able -> able.abstain(peer.memberId()))

@@ -4,14 +4,14 @@ package io.cairn.kernel.cluster;
 import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.kernel.request.ServiceContext;
-import io.cairn.kernel.request.StoreFutures;
-import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.store.Member;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the leader for promotion once this learner has stable connections and has caught up. Because
@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  * or the leader. The learner first asks the members for their join modes. It proceeds only if the
  * leader responds, and all responding members permit automatic changes.
  */
-@ThreadSafe
+@OnLane("background")
 final class SelfPromotion {
   private final ServiceContext context;
   private final MemberRegistry members;
@@ -28,12 +28,8 @@ final class SelfPromotion {
   private final long electionNanos;
   private final CompletableFuture<Void> promoted = new CompletableFuture<>();
 
-  // Set once when the kernel stops; checked at the beginning of each attempt.
-  private volatile boolean stopped;
-
-  // The members that reported manual join mode in the previous attempt. Attempts may access this
-  // field from different lanes, but they never overlap.
-  private volatile List<String> lastManual = List.of();
+  /** The members that reported manual join mode in the previous attempt. */
+  private List<String> lastManual = List.of();
 
   SelfPromotion(
       ServiceContext context, MemberRegistry members, PeerNetwork network, ClusterFacade cluster) {
@@ -51,26 +47,21 @@ final class SelfPromotion {
    * @return a future that completes, possibly on a lane, when this member has been promoted, or at
    *     once if it is not a learner
    */
+  @OnLane("any")
   CompletableFuture<Void> start() {
     if (isLearner()) {
       context.log().info("this member is a learner; it serves clients once it has been promoted");
     }
-    attempt();
+    context.tasks().execute(this::attempt);
     return promoted;
   }
 
   private void schedule() {
-    var _ = context.scheduler().after(electionNanos / 4, context.background(), this::attempt);
-  }
-
-  void stop() {
-    stopped = true;
+    context.tasks().after(electionNanos / 4, this::attempt);
   }
 
   private void attempt() {
-    if (stopped) {
-      return;
-    }
+
     if (!isLearner()) {
       promoted.complete(null);
       return;
@@ -79,13 +70,9 @@ final class SelfPromotion {
       schedule();
       return;
     }
-    var _ =
-        Survey.ofModes(
-                network,
-                context.options().clusterId(),
-                members.membership().members(),
-                electionNanos)
-            .thenAccept(this::promoteIfPermitted);
+    List<Member> all = members.membership().members();
+    var survey = Survey.ofModes(network, context.options().clusterId(), all, electionNanos);
+    context.tasks().whenDone(survey, (_, _) -> promoteIfPermitted(survey.join()));
   }
 
   private void promoteIfPermitted(Map<Long, JoinMode> modes) {
@@ -110,24 +97,18 @@ final class SelfPromotion {
     }
     // First wait on a read barrier, which ensures that this learner has applied all entries
     // committed so far.
-    var _ =
-        context
-            .barrier()
-            .pass()
-            .thenCompose(_ -> cluster.promoteSelf())
-            .whenComplete((_, failure) -> {
-              if (failure == null) {
-                context.log().info("this member is in sync and has been promoted to a voter");
-                promoted.complete(null);
-              } else {
-                context
-                    .log()
-                    .info(
-                        "this learner cannot be promoted yet",
-                        field("error", StoreFutures.cause(failure).toString()));
-                schedule();
-              }
-            });
+    var promotion = context.barrier().pass().thenCompose(_ -> cluster.promoteSelf());
+    context.tasks().whenDone(promotion, (_, failure) -> ended(failure));
+  }
+
+  private void ended(@Nullable Throwable failure) {
+    if (failure == null) {
+      context.log().info("this member is in sync and has been promoted to a voter");
+      promoted.complete(null);
+    } else {
+      context.log().info("this learner cannot be promoted yet", field("error", failure.toString()));
+      schedule();
+    }
   }
 
   private boolean isLearner() {

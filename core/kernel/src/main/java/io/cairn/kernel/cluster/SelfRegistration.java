@@ -42,7 +42,6 @@ final class SelfRegistration {
   private final CompletableFuture<Void> registered = new CompletableFuture<>();
 
   private int waits;
-  private boolean stopped;
 
   SelfRegistration(ServiceContext context, MemberRegistry members, List<String> peerUrls) {
     this.context = context;
@@ -58,17 +57,12 @@ final class SelfRegistration {
    */
   @OnLane("any")
   CompletableFuture<Void> start() {
-    context.background().execute(this::register);
+    context.tasks().execute(this::register);
     return registered;
   }
 
-  @OnLane("any")
-  void stop() {
-    context.background().execute(() -> stopped = true);
-  }
-
   private void register() {
-    then(context.barrier().pass(), this::takeNextStep, this::register);
+    continueAfter(context.barrier().pass());
   }
 
   /**
@@ -99,12 +93,12 @@ final class SelfRegistration {
       // so join without URLs and set them after the removal.
       change(MemberChange.add(self, rival == null ? peerUrls : List.of(), false, 0));
     } else if (rival != null) {
-      then(remove(rival), this::takeNextStep, this::register);
+      continueAfter(remove(rival));
     } else if (!present.peerUrls().equals(peerUrls)) {
       change(MemberChange.update(self, peerUrls));
     } else {
       registered.complete(null);
-      evictLater();
+      context.tasks().repeat(electionNanos, this::evict);
     }
   }
 
@@ -137,27 +131,20 @@ final class SelfRegistration {
               field("remote-peer-id", MemberIds.text(rival.id())),
               field("remote-peer-urls", rival.peerUrls()));
     }
-    later(electionNanos / ATTEMPTS, this::takeNextStep);
+    context.tasks().after(electionNanos / ATTEMPTS, this::takeNextStep);
   }
 
   private void change(MemberChange change) {
-    then(propose(change), this::takeNextStep, this::register);
+    continueAfter(propose(change));
   }
 
-  private void evictLater() {
-    later(electionNanos, this::evict);
-  }
-
-  private void evict() {
-    Optional<Member> silent =
-        members.membership().voters().stream()
-            .filter(member -> member.id() != self && silentNanos(member) > EVICTION_NANOS)
-            .findFirst();
-    if (silent.isPresent() && context.memberStatus().leadership().self()) {
-      then(remove(silent.get()), this::evictLater, this::evictLater);
-    } else {
-      evictLater();
-    }
+  private CompletableFuture<?> evict() {
+    return members.membership().voters().stream()
+        .filter(_ -> context.memberStatus().leadership().self())
+        .filter(member -> member.id() != self && silentNanos(member) > EVICTION_NANOS)
+        .findFirst()
+        .<CompletableFuture<?>>map(this::remove)
+        .orElseGet(CompletableFuture::allOf);
   }
 
   private CompletableFuture<Membership> remove(Member member) {
@@ -181,23 +168,20 @@ final class SelfRegistration {
   }
 
   /**
-   * Runs {@code next} if {@code step} succeeds, and {@code retry} otherwise. A step fails only
-   * after losing a race with another member, or during an outage. The consensus engine reports
-   * outages itself.
+   * A step fails only after losing a race with another member, or during an outage. The consensus
+   * engine reports outages itself.
    */
-  private void then(CompletableFuture<?> step, Runnable next, Runnable retry) {
-    var _ =
-        step.whenComplete((_, failure) ->
-            later(failure == null ? 0 : electionNanos / ATTEMPTS, failure == null ? next : retry));
-  }
-
-  private void later(long delayNanos, Runnable task) {
-    Runnable unlessStopped =
-        () -> {
-          if (!stopped) {
-            task.run();
-          }
-        };
-    var _ = context.scheduler().after(delayNanos, context.background(), unlessStopped);
+  private void continueAfter(CompletableFuture<?> step) {
+    context
+        .tasks()
+        .whenDone(
+            step,
+            (_, failure) -> {
+              if (failure == null) {
+                takeNextStep();
+              } else {
+                context.tasks().after(electionNanos / ATTEMPTS, this::register);
+              }
+            });
   }
 }

@@ -66,9 +66,8 @@ public final class TakeoverInquiry {
 
   private void ask() {
     if (!result.isDone()) {
-      var _ =
-          Survey.of(network, urls, Survey.timeoutNanos(electionNanos))
-              .thenAccept(survey -> environment.lane().execute(() -> decide(survey)));
+      var survey = Survey.of(network, urls, Survey.timeoutNanos(electionNanos));
+      environment.lane().whenDone(survey, (_, _) -> decide(survey.join()));
     }
   }
 

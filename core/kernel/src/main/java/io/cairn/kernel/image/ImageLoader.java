@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * unfinished compaction has deleted from the engine. No read can see those records, and the
  * compaction drops them when it resumes after startup.
  */
-@OnLane("start")
+@OnLane("caller")
 public final class ImageLoader {
   /**
    * The number of keys that are checked against their records in the engine. The sample is spread

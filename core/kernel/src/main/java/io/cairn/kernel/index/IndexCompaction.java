@@ -85,11 +85,13 @@ public final class IndexCompaction {
   }
 
   /** The oldest revision that can still be read after this compaction. */
+  @OnLane("any")
   public long compactRevision() {
     return compactRevision;
   }
 
   /** How many records have been reported as dropped so far. */
+  @OnLane("compaction")
   public long dropped() {
     return dropped;
   }

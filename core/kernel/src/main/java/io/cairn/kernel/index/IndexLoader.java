@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads.</b> Each partition belongs to one thread at a time; {@link #finish} comes after
  * the last {@link Partition#close} (with a happens-before edge) and belongs to the apply lane.
  */
-@OnLane("apply")
+@OnLane("owner")
 public final class IndexLoader {
 
   private final KeyIndex index;
@@ -383,7 +383,7 @@ public final class IndexLoader {
   }
 
   /** Loads the records that belong to one range of revisions. */
-  @OnLane("loader")
+  @OnLane("owner")
   public final class Partition implements AutoCloseable {
     private final HistoryPages history = new HistoryPages(slab, slab::free);
     private final List<PageRows> runs = new ArrayList<>();

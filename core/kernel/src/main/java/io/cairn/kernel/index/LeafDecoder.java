@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Fills an empty index with the output of a {@link LeafEncoder}. Leaves are copied as they are. The
  * inner pages and the tree of leased keys are rebuilt from the leaves.
  */
-@OnLane("start")
+@OnLane("caller")
 public final class LeafDecoder {
   /**
    * Supplies the output buffers ("pieces") of a {@link LeafEncoder}. The buffers must be unchanged

@@ -4,7 +4,7 @@ package io.cairn.kernel.index;
 import io.cairn.spi.environment.OnLane;
 
 /** Sums the records of an index, for its {@link IndexRoot}. */
-@OnLane("apply")
+@OnLane("owner")
 final class RecordCounts {
   long putBytes;
   long freedBytes;

@@ -3,6 +3,7 @@ package io.cairn.kernel.inspection;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.internal.Callbacks;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Footprint;
@@ -16,10 +17,15 @@ public final class QuotaAdvice {
 
   /** Logs why the store has reached its quota. */
   public static void log(IndexScans scans, EventLog log) {
-    var _ =
-        scans
-            .run(Caller.Call.ENDLESS, view -> FootprintReader.read(view.keys(), ALL))
-            .thenAccept(found -> log(found, log));
+    var scan = scans.run(Caller.Call.ENDLESS, view -> FootprintReader.read(view.keys(), ALL));
+    Callbacks.whenDone(
+        scan,
+        log,
+        (found, failure) -> {
+          if (failure == null) {
+            log(found, log);
+          }
+        });
   }
 
   private static void log(Footprint found, EventLog log) {

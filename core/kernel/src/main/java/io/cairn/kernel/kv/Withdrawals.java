@@ -15,28 +15,11 @@ record Withdrawals(ServiceContext context) {
 
   /** A deletion names the revision of its key, so it does no harm if it is applied twice. */
   CompletableFuture<TxnResult> repeat(Supplier<CompletableFuture<TxnResult>> deletion) {
-    CompletableFuture<TxnResult> result = new CompletableFuture<>();
-    attempt(deletion, result);
-    return result;
-  }
-
-  private void attempt(
-      Supplier<CompletableFuture<TxnResult>> deletion, CompletableFuture<TxnResult> result) {
-    var _ =
-        deletion
-            .get()
-            .whenComplete((done, failure) -> {
-              if (failure == null) {
-                result.complete(done);
-              } else if (StoreFutures.unwrapped(failure).reason() instanceof Reason.Stopped) {
-                result.completeExceptionally(failure);
-              } else {
-                long pauseNanos = context.options().electionMillis() * 1_000_000L / 2;
-                var _ =
-                    context
-                        .scheduler()
-                        .after(pauseNanos, context.background(), () -> attempt(deletion, result));
-              }
-            });
+    return context
+        .tasks()
+        .retry(
+            context.options().electionMillis() * 1_000_000L / 2,
+            deletion,
+            failure -> !(StoreFutures.unwrapped(failure).reason() instanceof Reason.Stopped));
   }
 }

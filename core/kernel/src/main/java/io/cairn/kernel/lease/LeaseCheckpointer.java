@@ -2,18 +2,16 @@
 package io.cairn.kernel.lease;
 
 import io.cairn.internal.Scale;
+import io.cairn.internal.TaskGroup;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.command.Command.LeaseCheckpoint.Remaining;
 import io.cairn.kernel.request.Proposer;
-import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Scheduler;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Records the remaining time of long-lived leases in the log every five minutes, so that a later
@@ -35,32 +33,23 @@ final class LeaseCheckpointer {
 
   private final LeaseClock clock;
   private final Proposer proposer;
-  private final Scheduler scheduler;
-  private final Lane lane;
+  private final TaskGroup tasks;
   private final long intervalNanos = Scale.nanos(INTERVAL_SECONDS * NANOS_PER_SECOND);
   // The IDs of leases that await a checkpoint. A thousand of them are processed per second.
   private final ArrayDeque<Long> backlog = new ArrayDeque<>();
   private long backlogTerm;
   // Completes when all checkpoint proposals made so far have succeeded or failed.
   private CompletableFuture<?> proposed = CompletableFuture.completedFuture(null);
-  private Scheduler.@Nullable Cancellable next;
 
-  LeaseCheckpointer(LeaseClock clock, Proposer proposer, Scheduler scheduler, Lane lane) {
+  LeaseCheckpointer(LeaseClock clock, Proposer proposer, TaskGroup tasks) {
     this.clock = clock;
     this.proposer = proposer;
-    this.scheduler = scheduler;
-    this.lane = lane;
+    this.tasks = tasks;
   }
 
+  @OnLane("any")
   void start() {
-    next = scheduler.after(intervalNanos, lane, this::begin);
-  }
-
-  void stop() {
-    backlog.clear();
-    if (next != null) {
-      next.cancel();
-    }
+    tasks.after(intervalNanos, this::begin);
   }
 
   /**
@@ -101,7 +90,7 @@ final class LeaseCheckpointer {
     if (backlog.isEmpty()) {
       start();
     } else {
-      next = scheduler.after(NANOS_PER_SECOND, lane, this::write);
+      tasks.after(NANOS_PER_SECOND, this::write);
     }
   }
 }

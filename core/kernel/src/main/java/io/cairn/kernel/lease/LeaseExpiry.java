@@ -3,11 +3,10 @@ package io.cairn.kernel.lease;
 
 import io.cairn.internal.Probe;
 import io.cairn.internal.Scale;
+import io.cairn.internal.TaskGroup;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.request.Proposer;
-import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.store.HeaderResult;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -41,58 +40,38 @@ final class LeaseExpiry {
 
   private final LeaseClock clock;
   private final Proposer proposer;
-  private final Scheduler scheduler;
-  private final Lane lane;
+  private final TaskGroup tasks;
   private final long retryMillis;
   private final Probe probe;
   // The expired leases that await a revoke, at most LEASES_PER_PASS.
   private final ArrayDeque<Long> backlog = new ArrayDeque<>();
   private long backlogTerm;
   private int outstanding;
-  private Scheduler.@Nullable Cancellable nextPass;
-  private boolean stopped;
 
   /** Counts expired leases. Any thread may read it. */
   private final LongAdder expired = new LongAdder();
 
-  LeaseExpiry(
-      LeaseClock clock,
-      Proposer proposer,
-      Scheduler scheduler,
-      Lane lane,
-      long retryMillis,
-      Probe probe) {
+  LeaseExpiry(LeaseClock clock, Proposer proposer, TaskGroup tasks, long retryMillis, Probe probe) {
     this.clock = clock;
     this.proposer = proposer;
-    this.scheduler = scheduler;
-    this.lane = lane;
+    this.tasks = tasks;
     this.retryMillis = retryMillis;
     this.probe = probe;
   }
 
   /** Starts the periodic check for expired leases. */
+  @OnLane("any")
   void start() {
-    if (!stopped) {
-      nextPass = scheduler.after(PASS_MILLIS * 1_000_000L, lane, this::pass);
-    }
+    tasks.every(PASS_MILLIS * 1_000_000L, this::pass);
   }
 
-  /** Stops checking for expired leases. Revokes that are already in flight are not affected. */
-  void stop() {
-    stopped = true;
-    backlog.clear();
-    if (nextPass != null) {
-      nextPass.cancel();
-    }
-  }
-
-  /** Returns the number of leases that have expired. Any thread may call this method. */
+  /** Returns the number of leases that have expired. */
+  @OnLane("any")
   long expired() {
     return expired.sum();
   }
 
   private void pass() {
-    start();
     long term = clock.term();
     if (term != backlogTerm) {
       backlog.clear();
@@ -117,7 +96,7 @@ final class LeaseExpiry {
         if (probe.hit(REVOKE_LATE)) {
           // Another member may be the leader by the time the delayed revoke is proposed. In that
           // case the command has no effect, because it carries the old term.
-          scheduler.after(lateNanos(), lane, () -> propose(revoke));
+          tasks.after(lateNanos(), () -> propose(revoke));
         } else {
           propose(revoke);
         }
@@ -138,18 +117,11 @@ final class LeaseExpiry {
     // A failed revoke needs no handling. Either the lease is already gone, or the term has changed,
     // or the lease clock will report the lease as expired again. Only successful revokes are
     // counted.
-    outcome.whenComplete((result, failure) -> {
-      if (failure == null) {
-        expired.increment();
-      }
-      lane.execute(this::ended);
-    });
+    tasks.whenDone(outcome.thenRun(expired::increment), (_, _) -> ended());
   }
 
   private void ended() {
     outstanding--;
-    if (!stopped) {
-      propose();
-    }
+    propose();
   }
 }

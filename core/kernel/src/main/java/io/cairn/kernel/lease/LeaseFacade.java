@@ -2,6 +2,7 @@
 package io.cairn.kernel.lease;
 
 import io.cairn.internal.Probe;
+import io.cairn.internal.TaskGroup;
 import io.cairn.kernel.admission.WriteAdmission;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.lease.LeaseRegistry.Lease;
@@ -64,6 +65,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
   private final Callers callers;
   private final WriteAdmission admission;
   private final Lane lane;
+  private final TaskGroup tasks;
   private final LeaseClock clock;
   private final LeaseRenewer renewer;
   private final LeaseExpiry expiry;
@@ -105,8 +107,9 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
     this.callers = context.callers();
     this.admission = admission;
     this.lane = scheduler.lane("lease");
+    this.tasks = new TaskGroup(scheduler, lane);
     this.clock = new LeaseClock(leaseTime);
-    this.checkpointer = new LeaseCheckpointer(clock, proposer, scheduler, lane);
+    this.checkpointer = new LeaseCheckpointer(clock, proposer, tasks);
     this.renewer =
         new LeaseRenewer(
             context,
@@ -117,8 +120,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
             checkpointer,
             new LeaderConfirmation(context, calls, lane),
             lane);
-    this.expiry =
-        new LeaseExpiry(clock, proposer, scheduler, lane, options.requestTimeoutMillis(), probe);
+    this.expiry = new LeaseExpiry(clock, proposer, tasks, options.requestTimeoutMillis(), probe);
     this.writesCheckpoints = options.cluster().leaseCheckpoints();
     this.leaderForwarder = new LeaderForwarder(context, renewer::isKeeping, calls, lane);
 
@@ -143,9 +145,9 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
 
   /** Starts to revoke expired leases. */
   public void start() {
-    lane.execute(expiry::start);
+    expiry.start();
     if (writesCheckpoints) {
-      lane.execute(checkpointer::start);
+      checkpointer.start();
     }
   }
 
@@ -159,8 +161,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
   public void close() {
     leaderForwarder.stop();
     clock.demote();
-    lane.execute(expiry::stop);
-    lane.execute(checkpointer::stop);
+    tasks.stop();
   }
 
   @Override

@@ -181,23 +181,21 @@ final class LeaseRenewer {
       return;
     }
     beforeWait.run();
-    var _ =
-        confirmation
-            .readIndex()
-            .whenComplete((index, failure) ->
-                lane.execute(() ->
-                    StoreFutures.run(
-                        result,
-                        () -> {
-                          // A read index does not prove leadership: followers obtain one too.
-                          if (!leadsIn(term)) {
-                            again.run();
-                          } else if (failure != null) {
-                            refuse(result, new Reason.NotPrimaryLessor());
-                          } else {
-                            action.accept(index);
-                          }
-                        })));
+    lane.whenDone(
+        confirmation.readIndex(),
+        (index, failure) ->
+            StoreFutures.run(
+                result,
+                () -> {
+                  // A read index does not prove leadership: followers obtain one too.
+                  if (!leadsIn(term)) {
+                    again.run();
+                  } else if (failure != null) {
+                    refuse(result, new Reason.NotPrimaryLessor());
+                  } else {
+                    action.accept(index);
+                  }
+                }));
   }
 
   /**

@@ -4,16 +4,14 @@ package io.cairn.kernel.maintenance;
 import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.internal.Scale;
+import io.cairn.internal.TaskGroup;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.options.KernelOptions.Retention;
 import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.request.Proposer;
 import io.cairn.kernel.state.StatePublisher;
 import io.cairn.spi.environment.EventLog;
-import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Scheduler;
-import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.store.CompactRequest;
 import io.cairn.spi.store.Reason;
@@ -32,10 +30,9 @@ import org.jspecify.annotations.Nullable;
  * the retention is N revisions, the store is compacted every five minutes, to the current revision
  * minus N. A failed compaction is tried again at the next sample.
  */
-@ThreadSafe
+@OnLane("background")
 public final class AutoCompaction {
   /** A policy that chooses the compact revision. */
-  @OnLane("maintenance")
   private interface Policy {
     /** The policy's name, as it appears in log messages. */
     String name();
@@ -60,73 +57,59 @@ public final class AutoCompaction {
   private final StatePublisher statePublisher;
   private final MemberStatus memberStatus;
   private final Proposer proposer;
-  private final Scheduler scheduler;
+  private final TaskGroup tasks;
   private final TimeSource time;
-  private final Lane lane;
+
   private final EventLog log;
 
-  // Whether a compaction proposal is in flight. Only the lane accesses this field.
+  /** Whether a compaction proposal is in flight. */
   private boolean proposing;
-  private boolean stopped;
 
-  /** Creates the task, which runs on {@code lane} once {@link #start} is called. */
   public AutoCompaction(
       Retention retention,
       StatePublisher statePublisher,
       MemberStatus memberStatus,
       Proposer proposer,
-      Scheduler scheduler,
+      TaskGroup tasks,
       TimeSource time,
-      Lane lane,
       EventLog log) {
     this.retention = retention;
     this.statePublisher = statePublisher;
     this.memberStatus = memberStatus;
     this.proposer = proposer;
-    this.scheduler = scheduler;
+    this.tasks = tasks;
     this.time = time;
-    this.lane = lane;
+
     this.log = log;
   }
 
   /** Starts automatic compaction. */
+  @OnLane("any")
   public void start() {
-    lane.execute(() -> {
-      switch (retention) {
-        case Retention.Everything _ -> {}
-        case Retention.Period(long nanos) -> next(new ByTime(nanos, time));
-        case Retention.Revisions(long count) -> next(new ByNumber(count));
-      }
-    });
+    switch (retention) {
+      case Retention.Everything _ -> {}
+      case Retention.Period(long nanos) -> start(new ByTime(nanos, time));
+      case Retention.Revisions(long count) -> start(new ByNumber(count));
+    }
   }
 
-  /** Stops automatic compaction. */
-  public void stop() {
-    lane.execute(() -> stopped = true);
-  }
-
-  private void next(Policy policy) {
+  private void start(Policy policy) {
     policy.sample(statePublisher.state().revision());
-    var _ = scheduler.after(policy.intervalNanos(), lane, () -> due(policy));
+    tasks.every(policy.intervalNanos(), () -> due(policy));
   }
 
   private void due(Policy policy) {
-    if (stopped) {
-      return;
-    }
     boolean active = memberStatus.leadership().self() && !proposing;
     long compactRevision = active ? policy.wanted(statePublisher.state().revision()) : 0;
     if (compactRevision > 0) {
       proposing = true;
       log.info(
           "starting auto " + policy.name() + " compaction", field("revision", compactRevision));
-      var _ =
-          proposer
-              .propose(new Command.Compaction(new CompactRequest(compactRevision, false)))
-              .whenComplete((done, failure) ->
-                  lane.execute(() -> compacted(policy, compactRevision, failure)));
+      tasks.whenDone(
+          proposer.propose(new Command.Compaction(new CompactRequest(compactRevision, false))),
+          (_, failure) -> compacted(policy, compactRevision, failure));
     }
-    next(policy);
+    policy.sample(statePublisher.state().revision());
   }
 
   private void compacted(Policy policy, long compactRevision, @Nullable Throwable failure) {

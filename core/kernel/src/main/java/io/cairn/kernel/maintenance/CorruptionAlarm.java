@@ -22,9 +22,6 @@ public final class CorruptionAlarm {
   private final AlarmRegistry alarms;
   private final Alarm own;
 
-  // Written by the thread that stops the member, read by the background lane.
-  private volatile boolean stopped;
-
   /** Creates a handle for the corruption alarm of the member that {@code context} describes. */
   public CorruptionAlarm(ServiceContext context, AlarmRegistry alarms) {
     this.context = context;
@@ -41,41 +38,31 @@ public final class CorruptionAlarm {
    */
   public void clear(Runnable whenCleared) {
     if (alarms.list(Alarm.Kind.CORRUPT).contains(own)) {
-      propose(whenCleared);
+      var command = new Command.AlarmCommand(Alarm.Action.DEACTIVATE, own);
+      var cleared =
+          context
+              .tasks()
+              .retry(RETRY_NANOS, () -> context.proposer().propose(command), this::goesOn);
+      context
+          .background()
+          .whenDone(
+              cleared,
+              (_, failure) -> {
+                if (failure == null) {
+                  whenCleared.run();
+                }
+              });
     } else {
       whenCleared.run();
     }
   }
 
-  /** Stops further attempts to clear the alarm. */
-  public void stop() {
-    stopped = true;
-  }
-
-  private void propose(Runnable whenCleared) {
-    if (stopped) {
-      return;
-    }
-    var _ =
-        context
-            .proposer()
-            .propose(new Command.AlarmCommand(Alarm.Action.DEACTIVATE, own))
-            .whenComplete((_, failure) -> {
-              if (failure == null) {
-                context.background().execute(whenCleared);
-              } else if (!stopped) {
-                retry(whenCleared, failure);
-              }
-            });
-  }
-
-  private void retry(Runnable whenCleared, Throwable failure) {
+  private boolean goesOn(Throwable failure) {
     context
         .log()
         .warn(
             "cannot clear the CORRUPT alarm of this member; retrying",
             field("error", failure.toString()));
-    var _ =
-        context.scheduler().after(RETRY_NANOS, context.background(), () -> propose(whenCleared));
+    return true;
   }
 }

@@ -3,17 +3,16 @@ package io.cairn.kernel.maintenance;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.internal.TaskGroup;
 import io.cairn.kernel.directory.Finding;
 import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.PeerPoll;
 import io.cairn.kernel.peer.PeerResponse;
 import io.cairn.kernel.request.MemberStatus;
-import io.cairn.kernel.request.StoreFutures;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.SharedLogConsensus;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
-import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.storage.StorageException;
@@ -48,16 +47,13 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
   private final MemberStatus member;
   private final Consensus consensus;
   private final PeerNetwork network;
-  private final Scheduler scheduler;
+  private final TaskGroup tasks;
   private final Lane lane;
   private final EventLog log;
   private final Optional<Rebuild> rebuild;
 
   // The first damage that was found. Any lane may set it, and later findings do not replace it.
   private final AtomicReference<StorageException.@Nullable Damaged> found = new AtomicReference<>();
-
-  // Written by the thread that stops the member, read by the lane.
-  private volatile boolean stopped;
 
   /** The result of polling the other voters. {@code sound} lists those with no known damage. */
   private record Census(List<Long> sound, int voters) {
@@ -66,22 +62,19 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
     }
   }
 
-  /**
-   * Creates the damage handler. If the member has to be stopped, the handler stops it from {@code
-   * lane}.
-   */
+  /** Creates a handler on {@code lane}. Once {@code tasks} has stopped, it stops nothing. */
   public DamagedStorage(
       MemberStatus member,
       Consensus consensus,
       PeerNetwork network,
-      Scheduler scheduler,
+      TaskGroup tasks,
       Lane lane,
       EventLog log,
       Optional<Rebuild> rebuild) {
     this.member = member;
     this.consensus = consensus;
     this.network = network;
-    this.scheduler = scheduler;
+    this.tasks = tasks;
     this.lane = lane;
     this.log = log;
     this.rebuild = rebuild;
@@ -95,14 +88,6 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
    *     majority's. It must record the finding durably, because a start cannot detect a divergence
    */
   public record Rebuild(Runnable whenFound, Consumer<StorageException.Damaged> whenDiverged) {}
-
-  /**
-   * Called when the member begins to shut down. After this call, finding damage does not trigger a
-   * second shutdown.
-   */
-  public void stop() {
-    stopped = true;
-  }
 
   /** Called when a read has found damage. */
   @Override
@@ -164,20 +149,21 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
   }
 
   private void attempt(StorageException.Damaged damage, long retries) {
-    var _ =
-        takeCensus()
-            .thenAccept(census ->
-                lane.execute(() -> {
-                  if (census.hasMajority()) {
-                    var _ = handOver(census).whenComplete((_, _) -> leave(damage));
-                  } else if (!stopped) {
-                    if (retries % RETRIES_PER_REMINDER == 0) {
-                      logStay(damage, census);
-                    }
-                    var _ = handOver(census);
-                    var _ = scheduler.after(RETRY_NANOS, lane, () -> attempt(damage, retries + 1));
-                  }
-                }));
+    CompletableFuture<Census> taken = takeCensus();
+    tasks.whenDone(
+        taken,
+        (_, _) -> {
+          Census census = taken.join();
+          if (census.hasMajority()) {
+            var _ = handOver(census).whenComplete((_, _) -> leave(damage));
+            return;
+          }
+          if (retries % RETRIES_PER_REMINDER == 0) {
+            logStay(damage, census);
+          }
+          var _ = handOver(census);
+          tasks.after(RETRY_NANOS, () -> attempt(damage, retries + 1));
+        });
   }
 
   /**
@@ -187,18 +173,16 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
   private void distrustSnapshotAndLeave(
       SharedLogConsensus shared, StorageException.Damaged damage) {
     CompletableFuture<Void> reported = shared.distrustSnapshot().toCompletableFuture().copy();
-    var _ =
-        scheduler.after(
-            REPORT_NANOS,
-            lane,
-            () -> reported.completeExceptionally(new TimeoutException("no response")));
-    var _ =
-        reported.whenComplete((_, failure) -> {
+    tasks.after(
+        REPORT_NANOS, () -> reported.completeExceptionally(new TimeoutException("no response")));
+    tasks.whenDone(
+        reported,
+        (_, failure) -> {
           if (failure != null) {
             log.warn(
                 "this member has diverged and could not mark the shared snapshot as distrusted; its"
                     + " next start tries again. Do not add or rebuild other members until then",
-                field("error", String.valueOf(StoreFutures.cause(failure).getMessage())));
+                field("error", String.valueOf(failure.getMessage())));
           }
           leave(damage);
         });
@@ -216,10 +200,8 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
   }
 
   private void leave(StorageException.Damaged damage) {
-    lane.execute(() -> {
-      if (!stopped) {
-        throw damage;
-      }
+    tasks.execute(() -> {
+      throw damage;
     });
   }
 

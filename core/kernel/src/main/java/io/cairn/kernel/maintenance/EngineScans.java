@@ -73,10 +73,7 @@ final class EngineScans {
     if (refusal != null) {
       future.completeExceptionally(new StoreException(refusal));
     } else {
-      var _ =
-          flushed
-              .flush()
-              .whenComplete((done, failure) -> lane.execute(() -> openBackup(call, future)));
+      lane.whenDone(flushed.flush(), (_, _) -> openBackup(call, future));
     }
     return future;
   }
@@ -211,8 +208,9 @@ final class EngineScans {
       this.future = future;
     }
 
+    @OnLane("any")
     void whenFlushed() {
-      var _ = flushed.flush().whenComplete((done, failure) -> lane.execute(this::step));
+      lane.whenDone(flushed.flush(), (_, _) -> step());
     }
 
     private void step() {

@@ -10,7 +10,6 @@ import io.cairn.kernel.command.Command;
 import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.PeerRequest;
 import io.cairn.kernel.peer.PeerResponse;
-import io.cairn.kernel.peer.PeerResponse.CompactionHash;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.spi.consensus.SharedLogConsensus;
 import io.cairn.spi.environment.OnLane;
@@ -53,23 +52,17 @@ final class HashVote {
     this.damage = damage;
   }
 
-  /** Begins a case whose alarms depend on {@code CompactHashCheck}. */
-  Case newCase() {
-    return new Case(context.options().cluster().corruptionAlarms());
-  }
-
-  /** Begins a case that always raises alarms. */
-  Case newAlarmingCase() {
-    return new Case(true);
+  /** Begins a case. It raises alarms if {@code isAlarming} or {@code CompactHashCheck} is set. */
+  Case newCase(boolean isAlarming) {
+    return new Case(isAlarming || context.options().cluster().corruptionAlarms());
   }
 
   /**
    * Asks all members for their hash. A member is omitted if it does not respond, does not have the
-   * hash, or has another compact revision than {@code floor}. The future fails if {@code own}
-   * fails.
+   * hash, or has used another compact revision. The future fails if {@code own} fails.
    */
   CompletableFuture<MemberHashes> ask(
-      CompletableFuture<PeerResponse> own, long floor, PeerRequest request, long timeoutNanos) {
+      CompletableFuture<PeerResponse> own, PeerRequest.WindowHash request, long timeoutNanos) {
     Map<Long, CompletableFuture<PeerResponse>> responses = new TreeMap<>();
     long self = context.options().memberId();
     responses.put(self, own);
@@ -90,8 +83,8 @@ final class HashVote {
         .thenApply(_ -> {
           Map<Long, Integer> known = new TreeMap<>();
           responses.forEach((member, response) -> {
-            if (response.join() instanceof CompactionHash(int hash, long compactRevision)
-                && compactRevision == floor) {
+            if (response.join() instanceof PeerResponse.Hash(int hash, long compactRevision)
+                && compactRevision == request.compactRevision()) {
               known.put(member, hash);
             }
           });

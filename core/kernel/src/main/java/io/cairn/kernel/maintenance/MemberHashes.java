@@ -19,10 +19,6 @@ record MemberHashes(List<Long> members, List<Long> voters, Map<Long, Integer> kn
    */
   static final long UNKNOWN_MEMBER = 0;
 
-  boolean isComplete() {
-    return missing().isEmpty();
-  }
-
   List<Long> missing() {
     return members.stream().filter(member -> !known.containsKey(member)).toList();
   }

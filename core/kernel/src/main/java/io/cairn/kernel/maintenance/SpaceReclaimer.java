@@ -3,6 +3,7 @@ package io.cairn.kernel.maintenance;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.cairn.kernel.admission.SpaceAccount;
 import io.cairn.kernel.state.FlushedEngine;
 import io.cairn.spi.environment.EventLog;
@@ -26,7 +27,8 @@ final class SpaceReclaimer {
   private final EventLog log;
 
   // The next reclaim operation, which has not started yet. It is waiting for a flush to finish or
-  // for its turn on the lane. Guarded by this.
+  // for its turn on the lane.
+  @GuardedBy("this")
   private @Nullable CompletableFuture<Void> waiting;
 
   // The stopping thread sets this flag, and the lane reads it.
@@ -51,7 +53,7 @@ final class SpaceReclaimer {
       }
       waiting = mine;
     }
-    var _ = flushed.flush().whenComplete((done, failure) -> lane.execute(() -> run(mine)));
+    lane.whenDone(flushed.flush(), (_, _) -> run(mine));
     return mine;
   }
 

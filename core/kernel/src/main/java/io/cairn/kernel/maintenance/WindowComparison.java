@@ -7,6 +7,8 @@ import io.cairn.internal.Scale;
 import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.command.Command;
+import io.cairn.kernel.directory.Finding;
+import io.cairn.kernel.options.KernelOptions.Comparisons;
 import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.PeerRequest;
 import io.cairn.kernel.peer.PeerResponse;
@@ -17,7 +19,9 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.store.Alarm;
+import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Member;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -35,12 +39,14 @@ import org.jspecify.annotations.Nullable;
  * that are new since the previous step, so that a wrong write is found soon. A window that differs
  * is compared until it is equal. A dispute ends with a pass in which a majority agrees throughout.
  *
- * <p>The leader tells the others how far it has come, so that a successor continues the pass.
+ * <p>The leader tells the others how far it has come, so that a successor continues the pass. A
+ * comparison of all data, which the operator can enable, is a pass without pauses.
  */
 @OnLane("background")
 public final class WindowComparison implements MetricSource {
   private static final long WINDOW_BYTES = 64 << 20;
   private static final long WINDOW_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+  private static final long INITIAL_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
   private static final long PASS_INTERVAL_NANOS = TimeUnit.HOURS.toNanos(1);
 
   /** After this many attempts at a window, the pass goes on without the members that are silent. */
@@ -53,8 +59,11 @@ public final class WindowComparison implements MetricSource {
   private final MemberRegistry members;
   private final PeerCalls calls;
   private final HashVote vote;
+  private final DamagedStorage damage;
 
   private boolean isComparing;
+
+  private boolean wantsAll;
   private @Nullable Pass pass;
   private long nextPassNanos;
   private long passCompactRevision;
@@ -64,18 +73,63 @@ public final class WindowComparison implements MetricSource {
   // When a pass last found all members equal, or 0. The lane writes it, and metrics read it.
   private volatile long equalMillis;
 
-  WindowComparison(
+  public WindowComparison(
       ServiceContext context,
       MaintenanceFacade maintenance,
       MemberRegistry members,
       PeerCalls calls,
-      HashVote vote) {
+      DamagedStorage damage) {
     this.context = context;
     this.maintenance = maintenance;
     this.members = members;
     this.calls = calls;
-    this.vote = vote;
+    this.damage = damage;
+    this.vote = new HashVote(context, members, calls, damage);
     this.nextPassNanos = context.time().nanos();
+  }
+
+  /** Starts the periodic comparisons. */
+  @OnLane("any")
+  public void start() {
+    Comparisons intervals = context.options().cluster().comparisons();
+    context.tasks().every(intervals.freedNanos(), this::step);
+    if (intervals.contentNanos() > 0) {
+      context.tasks().every(intervals.contentNanos(), this::compareAll);
+    }
+  }
+
+  /**
+   * Returns the IDs of the members whose data differs from this member's, in one window of any
+   * size. If this member differs from the majority and can rebuild its engine, the stage fails with
+   * {@link io.cairn.spi.storage.StorageException.Damaged}.
+   */
+  @OnLane("any")
+  public CompletableFuture<List<Long>> findDifferingMembers() {
+    State state = context.statePublisher().state();
+    var all =
+        new PeerRequest.WindowHash(
+            state.compactRevision(), OLDEST, state.revision(), Long.MAX_VALUE);
+    CompletableFuture<WindowHash.Result> own = maintenance.hashWindow(all);
+    return ask(all, own, INITIAL_NANOS_MAX)
+        .thenApply(hashes -> {
+          if (hashes.atFault().contains(context.options().memberId()) && damage.canRebuild()) {
+            throw Finding.divergence(state.revision());
+          }
+          if (!hashes.missing().isEmpty()) {
+            warnOf(hashes.missing());
+          }
+          return hashes.differingFrom(own.join().hash());
+        });
+  }
+
+  /** Responds with the hash of all data. Only members of R9 ask for it. */
+  @OnLane("any")
+  public CompletionStage<PeerResponse> serve(PeerRequest.ContentHash request) {
+    return context
+        .barrier()
+        .pass()
+        .thenCompose(_ -> maintenance.hashHistory(Caller.LOCAL, request.revision()))
+        .thenApply(hash -> new PeerResponse.Hash(hash.hash(), hash.compactRevision()));
   }
 
   /** Responds with this member's hash of a window. */
@@ -103,11 +157,18 @@ public final class WindowComparison implements MetricSource {
     }
   }
 
+  private void compareAll() {
+    wantsAll = !isComparing || pass == null || !pass.isUrgent;
+    step();
+  }
+
   /** Compares at most two windows, if this member leads. */
-  void step() {
+  private void step() {
     if (isComparing) {
       return;
     }
+    boolean beginsAll = wantsAll;
+    wantsAll = false;
     restartIfJoined();
     if (!hasPeers() || !context.memberStatus().leadership().self()) {
       return;
@@ -116,8 +177,8 @@ public final class WindowComparison implements MetricSource {
     long now = context.time().nanos();
     boolean isDisputed = context.memberStatus().isDisputed();
     boolean isDue = state.compactRevision() != passCompactRevision || now - nextPassNanos >= 0;
-    if (pass == null && (isDue || isDisputed)) {
-      pass = new Pass(OLDEST, state.revision());
+    if (beginsAll || (pass == null && (isDue || isDisputed))) {
+      pass = new Pass(OLDEST, state.revision(), beginsAll);
       pass.beganInDispute = isDisputed;
       postponeNextPass();
     }
@@ -130,22 +191,21 @@ public final class WindowComparison implements MetricSource {
     RevisionKey from = current.next;
     // This member's own hash fails if a compaction overtakes it, and EngineScans logs a failed
     // read. The next step repeats the window.
-    var _ =
-        current
-            .compareNewRecords()
-            .thenCompose(_ -> current.compareNextWindow())
-            .whenCompleteAsync(
-                (_, _) -> {
-                  isComparing = false;
-                  restartIfJoined();
-                  announce();
-                  boolean goesOn =
-                      pass == null ? !current.beganInDispute : !current.next.equals(from);
-                  if (isDisputed && goesOn) {
-                    step(); // No client is served, so nothing is gained by a pause.
-                  }
-                },
-                context.background()::execute);
+    var compared = current.compareNewRecords().thenCompose(_ -> current.compareNextWindow());
+    context
+        .tasks()
+        .whenDone(
+            compared,
+            (_, _) -> {
+              isComparing = false;
+              restartIfJoined();
+              announce();
+              boolean goesOn = pass == null ? !current.beganInDispute : !current.next.equals(from);
+              // In a dispute no client is served, so nothing is gained by a pause.
+              if (wantsAll || (goesOn && (isDisputed || (pass != null && pass.isUrgent)))) {
+                step();
+              }
+            });
   }
 
   /** Earlier comparisons say nothing about a new member's data. */
@@ -160,7 +220,10 @@ public final class WindowComparison implements MetricSource {
   }
 
   private void adopt(PeerRequest.Compared progress) {
-    pass = progress.lastRevision() == 0 ? null : new Pass(progress.next(), progress.lastRevision());
+    pass =
+        progress.lastRevision() == 0
+            ? null
+            : new Pass(progress.next(), progress.lastRevision(), false);
     if (progress.equalMillis() != 0 && progress.equalMillis() != equalMillis) {
       equalMillis = progress.equalMillis();
       postponeNextPass();
@@ -182,13 +245,30 @@ public final class WindowComparison implements MetricSource {
     long floor = context.statePublisher().state().compactRevision();
     var window = new PeerRequest.WindowHash(floor, from, lastRevision, Scale.bytes(WINDOW_BYTES));
     CompletableFuture<WindowHash.Result> own = maintenance.hashWindow(window);
-    return vote.ask(
-            own.thenApply(result -> response(window, result)), floor, window, WINDOW_NANOS_MAX)
-        .thenAcceptBothAsync(own, judge, context.background()::execute);
+    CompletableFuture<MemberHashes> asked = ask(window, own, WINDOW_NANOS_MAX);
+    CompletableFuture<Void> judged = new CompletableFuture<>();
+    context
+        .tasks()
+        .whenDone(
+            asked,
+            (hashes, failure) -> {
+              if (failure == null) {
+                judge.accept(hashes, own.join());
+                judged.complete(null);
+              } else {
+                judged.completeExceptionally(failure);
+              }
+            });
+    return judged;
+  }
+
+  private CompletableFuture<MemberHashes> ask(
+      PeerRequest.WindowHash window, CompletableFuture<WindowHash.Result> own, long timeoutNanos) {
+    return vote.ask(own.thenApply(result -> response(window, result)), window, timeoutNanos);
   }
 
   private static PeerResponse response(PeerRequest.WindowHash window, WindowHash.Result result) {
-    return new PeerResponse.CompactionHash(result.hash(), window.compactRevision());
+    return new PeerResponse.Hash(result.hash(), window.compactRevision());
   }
 
   private void announce() {
@@ -219,20 +299,27 @@ public final class WindowComparison implements MetricSource {
     } else {
       nextPassNanos = context.time().nanos();
       if (!missing.equals(reportedMissing)) {
-        context
-            .log()
-            .warn(
-                "the data of some members could not be compared; the comparison will be repeated."
-                    + " Check that these members are running, and finish any upgrade",
-                field("member-ids", missing.stream().map(Long::toHexString).toList()));
+        warnOf(missing);
       }
     }
     reportedMissing = missing;
   }
 
+  private void warnOf(Collection<Long> missing) {
+    context
+        .log()
+        .warn(
+            "the data of some members could not be compared; the comparison will be repeated."
+                + " Check that these members are running, and finish any upgrade",
+            field("member-ids", missing.stream().map(Long::toHexString).toList()));
+  }
+
   /** One pass over the records up to a revision. */
   private final class Pass {
     private final long lastRevision;
+
+    /** Whether the pass makes no pauses, waits for no silent member, and always raises alarms. */
+    private final boolean isUrgent;
 
     /** The members that were left out of a window. */
     private final Set<Long> missing = new TreeSet<>();
@@ -243,14 +330,17 @@ public final class WindowComparison implements MetricSource {
     /** An earlier pass may have gone by the records that are disputed. */
     private boolean beganInDispute;
 
-    private HashVote.Case ofNext = vote.newCase();
+    private HashVote.Case ofNext;
 
     /** The records after this revision are new. */
     private long seenRevision = context.statePublisher().state().revision();
 
-    private HashVote.Case ofNew = vote.newCase();
+    private HashVote.Case ofNew;
 
-    Pass(RevisionKey next, long lastRevision) {
+    Pass(RevisionKey next, long lastRevision, boolean isUrgent) {
+      this.isUrgent = isUrgent;
+      this.ofNext = vote.newCase(isUrgent);
+      this.ofNew = vote.newCase(isUrgent);
       this.next = next;
       this.lastRevision = lastRevision;
     }
@@ -269,7 +359,7 @@ public final class WindowComparison implements MetricSource {
               ofNew.judge(revision, hashes);
             } else {
               seenRevision = revision;
-              ofNew = vote.newCase();
+              ofNew = vote.newCase(isUrgent);
             }
           });
     }
@@ -281,10 +371,12 @@ public final class WindowComparison implements MetricSource {
           (hashes, own) -> {
             if (hashes.differ()) {
               ofNext.judge(lastRevision, hashes);
-            } else if (missing.containsAll(hashes.missing()) || ++attempts == ATTEMPTS_MAX) {
+            } else if (isUrgent
+                || missing.containsAll(hashes.missing())
+                || ++attempts == ATTEMPTS_MAX) {
               missing.addAll(hashes.missing());
               attempts = 0;
-              ofNext = vote.newCase();
+              ofNext = vote.newCase(isUrgent);
               if (own.next() == null) {
                 long agreeing =
                     hashes.voters().stream().filter(id -> !missing.contains(id)).count();

@@ -93,7 +93,8 @@ public final class ApplyMetrics {
     });
   }
 
-  /** Reports the metrics to {@code sink}. Any thread may call this method. */
+  /** Reports the metrics to {@code sink}. */
+  @OnLane("any")
   public void collect(MetricSink sink) {
     times.collect(
         sink.histogram(

@@ -70,16 +70,14 @@ public final class LeaderConfirmation {
     for (long voter : status.configuration().voters()) {
       if (voter != self) {
         // If too few respond, consensus reports the failure.
-        calls
-            .ask(voter, new PeerRequest.Serving(), timeoutNanos)
-            .thenAccept(response -> {
+        lane.whenDone(
+            calls.ask(voter, new PeerRequest.Serving(), timeoutNanos),
+            (response, _) -> {
               if (response instanceof PeerResponse.Serving report && report.vouchedTerm() == term) {
-                lane.execute(() -> {
-                  vouching.add(voter);
-                  if (isConfirmedBy(vouching, term)) {
-                    late.forEach(confirmed -> confirmed.complete(status.committedIndex()));
-                  }
-                });
+                vouching.add(voter);
+                if (isConfirmedBy(vouching, term)) {
+                  late.forEach(confirmed -> confirmed.complete(status.committedIndex()));
+                }
               }
             });
       }

@@ -191,7 +191,7 @@ public final class LeaderForwarder {
           PeerResponse.TimeToLive _,
           PeerResponse.Promoted _,
           PeerResponse.Inspected _,
-          PeerResponse.CompactionHash _,
+          PeerResponse.Hash _,
           PeerResponse.Sound _,
           PeerResponse.Serving _,
           PeerResponse.MemoryLimits _ ->

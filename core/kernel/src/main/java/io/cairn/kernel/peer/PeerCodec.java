@@ -26,7 +26,7 @@ final class PeerCodec {
   private static final byte PROMOTE = 3;
   private static final byte REFUSED = 4;
   private static final byte NOT_NOW = 5;
-  private static final byte COMPACTION_HASH = 6;
+  private static final byte HASH = 6;
   private static final byte CONTENT_HASH = 7;
   private static final byte TRACE = 8;
   private static final byte MEMORY_LIMITS = 9;
@@ -61,7 +61,7 @@ final class PeerCodec {
           message(TIME_TO_LIVE, lease, keys ? 1 : 0);
       case PeerRequest.Promote(long member) -> message(PROMOTE, member);
       case PeerRequest.Inspect(Bytes content) -> inspection(content);
-      case PeerRequest.CompactionHash(long revision) -> message(COMPACTION_HASH, revision);
+
       case PeerRequest.ContentHash(long revision) -> message(CONTENT_HASH, revision);
       case PeerRequest.WindowHash(long floor, RevisionKey from, long last, long bytes) ->
           message(WINDOW_HASH, floor, from.main(), from.sub(), last, bytes);
@@ -93,7 +93,7 @@ final class PeerCodec {
         case TIME_TO_LIVE -> new PeerRequest.TimeToLive(in.getLong(), in.getLong() != 0);
         case PROMOTE -> new PeerRequest.Promote(in.getLong());
         case INSPECT -> new PeerRequest.Inspect(Bytes.copyOf(in));
-        case COMPACTION_HASH -> new PeerRequest.CompactionHash(in.getLong());
+
         case CONTENT_HASH -> new PeerRequest.ContentHash(in.getLong());
         case WINDOW_HASH ->
             new PeerRequest.WindowHash(
@@ -123,8 +123,8 @@ final class PeerCodec {
           timeToLive(ttl, granted, keys);
       case PeerResponse.Promoted(long index) -> message(PROMOTE, index);
       case PeerResponse.Inspected(Bytes content) -> inspection(content);
-      case PeerResponse.CompactionHash(int hash, long compactRevision) ->
-          message(COMPACTION_HASH, hash, compactRevision);
+      case PeerResponse.Hash(int hash, long compactRevision) ->
+          message(HASH, hash, compactRevision);
       case PeerResponse.MemoryLimits(long indexBytes, long leases) ->
           message(MEMORY_LIMITS, indexBytes, leases);
       case PeerResponse.Refused(Reason reason) -> {
@@ -156,7 +156,7 @@ final class PeerCodec {
             new PeerResponse.TimeToLive(in.getLong(), in.getLong(), keys(in, in.getLong()));
         case PROMOTE -> new PeerResponse.Promoted(in.getLong());
         case INSPECT -> new PeerResponse.Inspected(Bytes.copyOf(in));
-        case COMPACTION_HASH -> new PeerResponse.CompactionHash((int) in.getLong(), in.getLong());
+        case HASH -> new PeerResponse.Hash((int) in.getLong(), in.getLong());
         case MEMORY_LIMITS -> new PeerResponse.MemoryLimits(in.getLong(), in.getLong());
         case REFUSED -> refused(in.getLong());
         case SOUNDNESS -> new PeerResponse.Sound();

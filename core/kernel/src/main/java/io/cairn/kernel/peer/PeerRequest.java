@@ -25,9 +25,6 @@ public sealed interface PeerRequest {
   /** Promotes a learner to a voter. */
   record Promote(long member) implements PeerRequest {}
 
-  /** Only a leader of R8 asks for the hash of a compaction, and it does without. */
-  record CompactionHash(long revision) implements PeerRequest {}
-
   /** Requests the hash of all data at {@code revision}. */
   record ContentHash(long revision) implements PeerRequest {}
 

@@ -35,11 +35,11 @@ public sealed interface PeerResponse {
   record Promoted(long index) implements PeerResponse {}
 
   /**
-   * The hash of the key history, computed just before a compaction freed that history.
+   * The hash of a window, or of all data.
    *
-   * @param compactRevision the compact revision before that compaction
+   * @param compactRevision the compact revision for which the hash was computed
    */
-  record CompactionHash(int hash, long compactRevision) implements PeerResponse {}
+  record Hash(int hash, long compactRevision) implements PeerResponse {}
 
   /**
    * A member's memory limits.

@@ -3,6 +3,7 @@ package io.cairn.kernel.repair;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.internal.TaskGroup;
 import io.cairn.kernel.directory.DamageMarks;
 import io.cairn.kernel.directory.EngineDirectories;
 import io.cairn.kernel.directory.Finding;
@@ -195,7 +196,9 @@ public final class EngineRebuild {
         .serve(_ -> CompletableFuture.completedFuture(new PeerResponse.NotNow()));
     Lane lane = parts.scheduler().lane("background");
     Fetch fetch = new Fetch(parts, lane, log);
-    remind(fetch, parts.scheduler(), lane);
+    TaskGroup reminders = new TaskGroup(parts.scheduler(), lane);
+    reminders.every(REMINDER_NANOS, () -> remind(fetch));
+    var _ = fetch.installed.whenComplete((_, _) -> reminders.stop());
     if (cause.kind() == Finding.Kind.FAILED_START || cause.kind() == Finding.Kind.UNREADABLE) {
       String engine = parts.engines().current();
       var _ =
@@ -240,28 +243,18 @@ public final class EngineRebuild {
     fetch.cleared.complete(null);
   }
 
-  private void remind(Fetch fetch, Scheduler scheduler, Lane lane) {
-    var _ =
-        scheduler.after(
-            REMINDER_NANOS,
-            lane,
-            () -> {
-              if (fetch.installed.isDone()) {
-                return;
-              }
-              if (!fetch.replacement.isReceiving()) {
-                log.error(
-                    "the storage engine of this member must be rebuilt, but no leader has sent a"
-                        + " snapshot; nothing has been removed, and the member keeps waiting. Start"
-                        + " the other members. If an option of the storage has changed, correct it"
-                        + " and restart: an engine that failed at a start is examined again. To run"
-                        + " on that engine, which may have wrong data, use --auto-repair=false."
-                        + " Only if that fails and the intact members are not a majority, accept a"
-                        + " loss: start one of them with --force-new-cluster, or restore a backup."
-                        + " If this member was removed from its cluster, stop it");
-              }
-              remind(fetch, scheduler, lane);
-            });
+  private void remind(Fetch fetch) {
+    if (!fetch.replacement.isReceiving()) {
+      log.error(
+          "the storage engine of this member must be rebuilt, but no leader has sent a"
+              + " snapshot; nothing has been removed, and the member keeps waiting. Start"
+              + " the other members. If an option of the storage has changed, correct it"
+              + " and restart: an engine that failed at a start is examined again. To run"
+              + " on that engine, which may have wrong data, use --auto-repair=false."
+              + " Only if that fails and the intact members are not a majority, accept a"
+              + " loss: start one of them with --force-new-cluster, or restore a backup."
+              + " If this member was removed from its cluster, stop it");
+    }
   }
 
   /**

@@ -45,9 +45,6 @@ public final class Scrub implements MetricSource {
   /** The last key that was read from the current table, or empty if no key has been read yet. */
   private Bytes last = Bytes.EMPTY;
 
-  // Written by the thread that stops the member, read by the lane.
-  private volatile boolean stopped;
-
   private final LongAdder passes = new LongAdder();
   private final LongAdder bytes = new LongAdder();
 
@@ -64,13 +61,7 @@ public final class Scrub implements MetricSource {
   /** Schedules the first pass at a random time, so that members do not scrub together. */
   @OnLane("any")
   public void start(Rng rng) {
-    after(Long.remainderUnsigned(rng.next(), periodNanos), this::beginPass);
-  }
-
-  /** Stops the scrub once it has finished the batch of rows that it is reading. */
-  @OnLane("any")
-  public void stop() {
-    stopped = true;
+    context.tasks().after(Long.remainderUnsigned(rng.next(), periodNanos), this::beginPass);
   }
 
   @Override
@@ -114,9 +105,9 @@ public final class Scrub implements MetricSource {
     long now = context.time().nanos();
     long pause = Math.max(PAUSE_NANOS_MIN, PAUSE_FACTOR * (now - begun));
     if (more) {
-      after(pause, this::step);
+      context.tasks().after(pause, this::step);
     } else {
-      after(Math.max(pause, periodNanos - (now - passBegunNanos)), this::beginPass);
+      context.tasks().after(Math.max(pause, periodNanos - (now - passBegunNanos)), this::beginPass);
     }
   }
 
@@ -142,19 +133,5 @@ public final class Scrub implements MetricSource {
       }
     }
     bytes.add(read);
-  }
-
-  private void after(long nanos, Runnable task) {
-    var _ =
-        context
-            .scheduler()
-            .after(
-                nanos,
-                context.background(),
-                () -> {
-                  if (!stopped) {
-                    task.run();
-                  }
-                });
   }
 }

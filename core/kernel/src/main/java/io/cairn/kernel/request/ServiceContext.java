@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.request;
 
+import io.cairn.internal.TaskGroup;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.state.StatePublisher;
 import io.cairn.spi.consensus.Consensus;
@@ -17,6 +18,7 @@ import java.util.function.Supplier;
  * The components that all of a member's services share.
  *
  * @param background the lane for work that no client waits for, and for reading the engine
+ * @param tasks runs on that lane until the kernel stops
  */
 public record ServiceContext(
     KernelOptions options,
@@ -28,6 +30,7 @@ public record ServiceContext(
     Callers callers,
     Scheduler scheduler,
     Lane background,
+    TaskGroup tasks,
     TimeSource time,
     EventLog log) {
   /** Runs {@code action} if this member accepts the request and the caller may administer it. */

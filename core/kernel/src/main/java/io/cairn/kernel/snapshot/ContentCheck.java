@@ -9,7 +9,7 @@ import java.util.zip.CRC32C;
  * Counts records, and computes a CRC-32C of their keys and contents. Records must be added in key
  * order.
  */
-@OnLane("snapshot")
+@OnLane("owner")
 final class ContentCheck {
   private final CRC32C crc = new CRC32C();
   private long count;

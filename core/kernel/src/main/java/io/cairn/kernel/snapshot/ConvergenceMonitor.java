@@ -11,7 +11,7 @@ import io.cairn.spi.environment.OnLane;
  * oldBytes / 2}. Totals are used because a single large revision or a short burst of writes says
  * nothing about the long-term rates.
  */
-@OnLane("snapshot")
+@OnLane("owner")
 final class ConvergenceMonitor {
   private long startRevision;
   private long oldBytes;

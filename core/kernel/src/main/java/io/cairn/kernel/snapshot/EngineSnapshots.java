@@ -3,6 +3,7 @@ package io.cairn.kernel.snapshot;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.cairn.internal.InvariantViolation;
 import io.cairn.internal.Scale;
 import io.cairn.kernel.apply.ReceivedState;
@@ -15,6 +16,7 @@ import io.cairn.kernel.state.StateStore;
 import io.cairn.kernel.state.StoreRetirement;
 import io.cairn.spi.consensus.SnapshotSink;
 import io.cairn.spi.consensus.SnapshotSource;
+import io.cairn.spi.environment.ActsAs;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
@@ -48,7 +50,8 @@ public final class EngineSnapshots implements Snapshots, Destination, AutoClosea
   // flag once, and the lanes that send snapshots read it.
   private volatile boolean isDistrusted;
 
-  // The transfers to other members that are in progress. Guarded by this.
+  // The transfers to other members that are in progress.
+  @GuardedBy("this")
   private final Set<OutgoingSnapshot> sending = new LinkedHashSet<>();
 
   // The latest transfer to this member. The snapshot lane writes it, and close reads it.
@@ -87,11 +90,13 @@ public final class EngineSnapshots implements Snapshots, Destination, AutoClosea
    * Looks for snapshot data that the member received before it restarted. Call this method after
    * consensus has recovered its log.
    */
+  @OnLane("any")
   public void start() {
     next.start();
   }
 
   @Override
+  @OnLane("any")
   public SnapshotSource send(Bytes resumeFrom) {
     return send(resumeFrom, Scale.bytes(OutgoingSnapshot.PART_BYTES));
   }
@@ -100,6 +105,7 @@ public final class EngineSnapshots implements Snapshots, Destination, AutoClosea
    * Starts sending a snapshot in parts of {@code partBytes} bytes, so that tests can use small
    * parts.
    */
+  @OnLane("any")
   SnapshotSource send(Bytes resumeFrom, int partBytes) {
     if (isDistrusted) {
       throw new IllegalStateException("the storage engine of this member has to be rebuilt");
@@ -129,21 +135,21 @@ public final class EngineSnapshots implements Snapshots, Destination, AutoClosea
     return sink;
   }
 
-  /**
-   * Marks this member's data as damaged, so that the member sends no more snapshots. Any thread may
-   * call this method.
-   */
+  /** Marks this member's data as damaged, so that the member sends no more snapshots. */
+  @OnLane("any")
   public void distrust() {
     isDistrusted = true;
   }
 
-  /** Whether a snapshot is being received. Any thread may call this method. */
+  /** Whether a snapshot is being received. */
+  @OnLane("any")
   public boolean isReceiving() {
     return next.isBusy();
   }
 
   /** Closes all transfers; the lanes must have stopped. */
   @Override
+  @ActsAs("any")
   public void close() {
     List<OutgoingSnapshot> open;
     synchronized (this) {
@@ -220,6 +226,7 @@ public final class EngineSnapshots implements Snapshots, Destination, AutoClosea
     }
   }
 
+  @OnLane("any")
   private synchronized void sent(OutgoingSnapshot source) {
     sending.remove(source);
   }

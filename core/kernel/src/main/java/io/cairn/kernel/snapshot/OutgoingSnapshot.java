@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  *   made</td></tr>
  * </table>
  */
-@OnLane("snapshot")
+@OnLane("owner")
 final class OutgoingSnapshot implements SnapshotSource {
   /**
    * The size of a snapshot part. Large parts would fill the young generation: with parts of a

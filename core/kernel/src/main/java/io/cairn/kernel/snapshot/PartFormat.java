@@ -91,7 +91,7 @@ final class PartFormat {
   }
 
   /** Writes and reads revision keys. Each key is delta-encoded against the previous key. */
-  @OnLane("snapshot")
+  @OnLane("owner")
   static final class Keys {
     private long main;
 

@@ -12,7 +12,7 @@ import java.util.zip.CRC32C;
  * Writes one snapshot part: numbers as varints, byte strings with a length prefix, and a checksum
  * at the end.
  */
-@OnLane("snapshot")
+@OnLane("owner")
 final class PartWriter {
   private static final int VARINT_BYTES_MAX = 10;
   static final int CHECKSUM_BYTES = 4;

@@ -43,7 +43,8 @@ public final class ReplacementEngine implements Destination, AutoCloseable {
     return new IncomingSnapshot(this, this::install, opened.engine(), opened.progress());
   }
 
-  /** Whether a transfer is in progress. Any thread may call this method. */
+  /** Whether a transfer is in progress. */
+  @OnLane("any")
   public boolean isReceiving() {
     return next.isBusy();
   }

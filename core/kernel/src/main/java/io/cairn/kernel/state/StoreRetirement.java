@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.state;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
@@ -22,8 +23,11 @@ public final class StoreRetirement {
   private final Lane lane;
 
   // The stores that are waiting to be closed. Installing a snapshot retires the old store, which
-  // stays in this list while a long-running read uses it. Guarded by this.
+  // stays in this list while a long-running read uses it.
+  @GuardedBy("this")
   private final List<Retired> retired = new ArrayList<>();
+
+  @GuardedBy("this")
   private boolean isCheckScheduled;
 
   /**

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.watch;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.cairn.internal.Scale;
 import io.cairn.kernel.index.IndexReader;
 import io.cairn.kernel.index.IndexView;
 import io.cairn.kernel.records.RevisionKey;
-import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.KeyRange;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Searches the key index for the changes of a range, and keeps the latest results. A search visits
  * every key of the range, and names enough records for many responses.
  */
-@OnLane("watch-catch-up")
+@ThreadSafe
 final class IndexSearches {
   private static final int RECORDS_MAX = 1024;
   private static final int RECORD_BYTES = 32;
@@ -41,7 +42,13 @@ final class IndexSearches {
   }
 
   private final long bytesMax;
+
+  // The catch-up lane searches, and so does the apply lane after a large change. Neither holds the
+  // lock during a search.
+  @GuardedBy("this")
   private final LinkedHashMap<KeyRange, Search> latest = new LinkedHashMap<>();
+
+  @GuardedBy("this")
   private long bytes;
 
   IndexSearches(long bytesMax) {
@@ -53,7 +60,10 @@ final class IndexSearches {
    * been compacted beyond the revision of {@code from}.
    */
   @Nullable Found find(IndexView index, KeyRange range, RevisionKey from, long to, long stepsMax) {
-    Search known = latest.get(range);
+    Search known;
+    synchronized (this) {
+      known = latest.get(range);
+    }
     Found found = known == null ? null : known.within(from, to);
     if (found != null) {
       return found;
@@ -71,7 +81,7 @@ final class IndexSearches {
     return found;
   }
 
-  private void keep(KeyRange range, Search search) {
+  private synchronized void keep(KeyRange range, Search search) {
     Search replaced = latest.putLast(range, search);
     bytes += weight(range, search) - (replaced == null ? 0 : weight(range, replaced));
     while (bytes > bytesMax) {

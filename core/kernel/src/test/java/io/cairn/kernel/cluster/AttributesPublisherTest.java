@@ -3,6 +3,7 @@ package io.cairn.kernel.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.internal.TaskGroup;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.request.Proposer;
 import io.cairn.spi.auth.Identity;
@@ -35,8 +36,7 @@ final class AttributesPublisherTest implements Proposer, EventLog {
           () -> CompletableFuture.completedFuture(List.of()),
           this,
           CompletableFuture::allOf,
-          time,
-          time.lane("background"),
+          new TaskGroup(time, time.lane("background")),
           this,
           () -> knowsCluster,
           () -> knowsCluster ? List.of("m2=http://127.0.0.1:22380") : List.of());
@@ -103,6 +103,7 @@ final class AttributesPublisherTest implements Proposer, EventLog {
     assertThat(proposals).isZero();
 
     var _ = attributesPublisher.start();
+    time.run();
     attributesPublisher.snapshotInstalled();
     time.run();
     assertThat(proposals).isEqualTo(1);

@@ -4,6 +4,7 @@ package io.cairn.kernel.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cairn.internal.TaskGroup;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.request.MemberStatus;
@@ -34,7 +35,11 @@ final class VersionAgreementTest implements Proposer {
 
   private final VersionAgreement agreement =
       new VersionAgreement(
-          members, memberStatus, this, time, time.lane("background"), VirtualLog.SILENT);
+          members,
+          memberStatus,
+          this,
+          new TaskGroup(time, time.lane("background")),
+          VirtualLog.SILENT);
 
   @BeforeEach
   void threeMembers() {

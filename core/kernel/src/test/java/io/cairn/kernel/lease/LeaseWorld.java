@@ -2,6 +2,7 @@
 package io.cairn.kernel.lease;
 
 import io.cairn.internal.Probe;
+import io.cairn.internal.TaskGroup;
 import io.cairn.kernel.admission.SpaceAccount;
 import io.cairn.kernel.admission.WriteAdmission;
 import io.cairn.kernel.cluster.AlarmRegistry;
@@ -33,6 +34,7 @@ import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.consensus.Proposal;
 import io.cairn.spi.consensus.QuorumConsensus;
 import io.cairn.spi.consensus.StateMachine;
+import io.cairn.spi.environment.Lane;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
@@ -101,7 +103,6 @@ final class LeaseWorld implements Proposer, QuorumConsensus {
           case PeerRequest.KeepAlive keepAlive -> leases().serve(keepAlive);
           case PeerRequest.TimeToLive question -> leases().serve(question);
           case PeerRequest.Promote _,
-              PeerRequest.CompactionHash _,
               PeerRequest.ContentHash _,
               PeerRequest.WindowHash _,
               PeerRequest.Compared _,
@@ -114,6 +115,7 @@ final class LeaseWorld implements Proposer, QuorumConsensus {
               PeerRequest.Trace _ ->
               throw new AssertionError("this world has no members");
         });
+    Lane background = time.lane("background");
     this.context =
         new ServiceContext(
             options,
@@ -127,7 +129,8 @@ final class LeaseWorld implements Proposer, QuorumConsensus {
                 (caller, view) -> CompletableFuture.completedFuture(Identity.ANONYMOUS),
                 () -> CompletableFuture.completedFuture(null)),
             time,
-            time.lane("background"),
+            background,
+            new TaskGroup(time, background),
             time,
             new VirtualLog(event -> logged.add(event.message())));
     this.leases =

@@ -3,6 +3,7 @@ package io.cairn.kernel.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.internal.TaskGroup;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.command.Command.Compaction;
 import io.cairn.kernel.index.IndexRoot;
@@ -33,6 +34,7 @@ final class AutoCompactionTest {
   private static final StateStore STORE = Stores.empty();
 
   private final VirtualTime time = new VirtualTime();
+  private final TaskGroup tasks = new TaskGroup(time, time.lane("background"));
   private final StatePublisher statePublisher = new StatePublisher(state(1));
   private final MemberStatus memberStatus = new MemberStatus(KernelOptions.defaults(1, 2), false);
   private final RecordingProposer proposer = new RecordingProposer();
@@ -125,32 +127,23 @@ final class AutoCompactionTest {
 
   @Test
   void stoppedCompactionSetsNoTimerAgain() {
-    AutoCompaction compaction = start(new Retention.Revisions(10));
+    start(new Retention.Revisions(10));
     publish(250);
 
-    compaction.stop();
+    tasks.stop();
     time.passMillis(HOUR);
 
     assertThat(floors()).isEmpty();
     assertThat(time.timers()).isZero();
   }
 
-  private AutoCompaction start(Retention retention) {
+  private void start(Retention retention) {
     memberStatus.leadership(new Leadership(2, 2, true));
     proposer.answersAtOnce = true;
-    AutoCompaction compaction =
-        new AutoCompaction(
-            retention,
-            statePublisher,
-            memberStatus,
-            proposer,
-            time,
-            time,
-            time.lane("background"),
-            VirtualLog.SILENT);
-    compaction.start();
+    new AutoCompaction(
+            retention, statePublisher, memberStatus, proposer, tasks, time, VirtualLog.SILENT)
+        .start();
     time.run();
-    return compaction;
   }
 
   /** Advances time and publishes one revision per minute, before that minute's timers run. */

@@ -4,6 +4,7 @@ package io.cairn.kernel.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cairn.internal.TaskGroup;
 import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.lease.LeaseRegistry;
@@ -68,7 +69,7 @@ final class DamagedStorageTest {
         status,
         sharesLog ? new SharedLog(leader) : new Transfers(leader),
         network,
-        time,
+        new TaskGroup(time, new Recorder()),
         new Recorder(),
         new VirtualLog(event -> logged.add(event.level())),
         rebuild);

@@ -11,6 +11,7 @@ import io.cairn.spi.consensus.DropReason;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.consensus.Proposal;
 import io.cairn.spi.consensus.StateMachine;
+import io.cairn.spi.environment.ActsAs;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -38,6 +39,7 @@ public final class FollowingConsensus implements Consensus {
   }
 
   /** Applies the entries of {@code log} up to {@code index} that are not applied yet. */
+  @ActsAs("apply")
   public void follow(List<InlineConsensus.Entry> log, long index) {
     long applied = machine().appliedPoint().index();
     for (InlineConsensus.Entry entry : log) {
@@ -54,6 +56,7 @@ public final class FollowingConsensus implements Consensus {
   }
 
   @Override
+  @ActsAs("apply")
   public void start(StateMachine machine) {
     this.machine = machine;
     machine.leadership(new Leadership(1, leader, false));

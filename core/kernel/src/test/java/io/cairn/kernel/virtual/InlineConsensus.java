@@ -13,6 +13,7 @@ import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.consensus.Proposal;
 import io.cairn.spi.consensus.SharedLogConsensus;
 import io.cairn.spi.consensus.StateMachine;
+import io.cairn.spi.environment.ActsAs;
 import io.cairn.spi.store.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -97,6 +98,7 @@ public class InlineConsensus implements Consensus {
   }
 
   /** Reports this member as the leader if {@code self} is true, and no leader otherwise. */
+  @ActsAs("apply")
   public synchronized void leads(boolean self) {
     followed = 0;
     machine()
@@ -104,6 +106,7 @@ public class InlineConsensus implements Consensus {
   }
 
   /** Reports that another member leads. */
+  @ActsAs("apply")
   public synchronized void follow(long leader) {
     followed = leader;
     machine().leadership(new Leadership(++term, leader, false));
@@ -135,6 +138,7 @@ public class InlineConsensus implements Consensus {
   }
 
   @Override
+  @ActsAs("apply")
   public synchronized void start(StateMachine machine) {
     this.machine = machine;
     long applied = machine.appliedPoint().index();
@@ -180,6 +184,7 @@ public class InlineConsensus implements Consensus {
     }
   }
 
+  @ActsAs("apply")
   private void applyHeld() {
     List<CommittedEntry> batch = List.copyOf(held);
     held.clear();
@@ -189,6 +194,7 @@ public class InlineConsensus implements Consensus {
   }
 
   @Override
+  @ActsAs("apply")
   public synchronized void proposeChange(ConfigurationChange change, Proposal proposal) {
     if (droppingChanges != null) {
       proposal.dropped(droppingChanges);

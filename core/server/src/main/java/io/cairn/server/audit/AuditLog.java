@@ -92,6 +92,11 @@ public final class AuditLog implements MetricSource, AutoCloseable {
     this.refusedCreditBytes = Priority.REFUSED.markOf(queueBytesMax);
   }
 
+  /** The member's own log. */
+  EventLog events() {
+    return log;
+  }
+
   /** Records that a repair of this member has begun or ended. */
   public void add(Repair repair, long wallMillis) {
     List<AuditRecord.Detail> details =

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.server.audit;
 
+import io.cairn.internal.Callbacks;
 import io.cairn.internal.VerifiedCaller;
 import io.cairn.internal.coordination.WaitingCall;
 import io.cairn.kernel.request.StoreFutures;
@@ -54,8 +55,10 @@ record Recorder(
     // Identify the caller first, because the call may delete the calling user.
     CompletableFuture<Actor> before = identify(caller);
     CompletionStage<R> result = call.get();
-    var _ =
-        result.whenComplete((value, failure) -> {
+    Callbacks.whenDone(
+        result,
+        log.events(),
+        (value, failure) -> {
           Actor actor = known(before);
           if (actor.name().isEmpty() && !actor.isAdministrator()) {
             // Try again to identify the caller. If the caller's token is new, this member may have
@@ -78,8 +81,10 @@ record Recorder(
       Caller caller, String name, What what, Supplier<CompletionStage<R>> call) {
     CompletionStage<R> result = call.get();
     if (caller != Caller.LOCAL) {
-      var _ =
-          result.whenComplete((_, failure) -> {
+      Callbacks.whenDone(
+          result,
+          log.events(),
+          (_, failure) -> {
             AccessView view = access.view();
             Priority priority =
                 failure != null

@@ -4,6 +4,7 @@ package io.cairn.server.inspection;
 import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.environment.Printable;
+import io.cairn.internal.Callbacks;
 import io.cairn.internal.JsonString;
 import io.cairn.kernel.request.StoreFutures;
 import io.cairn.operations.inspection.Load;
@@ -59,9 +60,10 @@ record Meter(
     if (future.state() == Future.State.SUCCESS) {
       ended(caller, login, request, begunNanos, future.resultNow(), null);
     } else {
-      var _ =
-          future.whenComplete(
-              (result, failure) -> ended(caller, login, request, begunNanos, result, failure));
+      Callbacks.whenDone(
+          future,
+          log,
+          (result, failure) -> ended(caller, login, request, begunNanos, result, failure));
     }
     return response;
   }

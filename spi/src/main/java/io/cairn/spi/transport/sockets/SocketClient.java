@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * One client connection to a {@link SocketTransport}. A protocol implementation uses it to read
  * requests and send responses.
  */
-@OnLane("thread of the connection")
+@OnLane("owner")
 public final class SocketClient {
   /** The memory of an idle connection: its input buffer, its socket and its thread. */
   static final int FIXED_BYTES = 16 << 10;

@@ -25,7 +25,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Delivers the changes to a key range, one for each call of {@link #next}. */
-@OnLane("executor of the call")
+@OnLane("caller")
 final class KeyChanges implements AutoCloseable {
   /** The memory overhead of a buffered change, excluding its key and value. */
   private static final int CHANGE_BYTES = 160;

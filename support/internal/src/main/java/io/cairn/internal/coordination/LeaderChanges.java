@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * value changes when a new leader is elected or the leader calls Proclaim. Each value is read from
  * the store on demand.
  */
-@OnLane("executor of the call")
+@OnLane("caller")
 public final class LeaderChanges implements AutoCloseable {
   private final StoreService store;
   private final Caller caller;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>To keep memory use constant, the steps do not form a chain of futures. Such a chain would grow
  * each time a preceding contender leaves.
  */
-@OnLane("executor of the call")
+@OnLane("caller")
 final class PredecessorWait {
   private final StoreService store;
   private final Caller caller;

@@ -207,7 +207,7 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
       return;
     }
     try {
-      task.run();
+      new EventLoop().execute(task);
     } catch (MemberStopped stopped) {
       // The exit has already been reported.
     } catch (RuntimeException | Error broken) {
@@ -250,6 +250,19 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
       line.append(' ').append(field.name()).append('=').append(field.value());
     }
     queue.note(line.toString());
+  }
+
+  /** Gives the calls from outside a name, so that they cannot enter the classes of a lane. */
+  private record EventLoop() implements Lane {
+    @Override
+    public String name() {
+      return "event loop";
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      task.run();
+    }
   }
 
   /** A queued task, and the earliest time at which it may run. */

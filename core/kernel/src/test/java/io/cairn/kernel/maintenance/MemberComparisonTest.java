@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A leader and two members whose responses the test chooses. */
-final class HistoryComparisonTest {
+final class MemberComparisonTest {
   private static final long MINUTE_MILLIS = 60_000;
 
   private final VirtualTime time = new VirtualTime();
@@ -41,9 +41,6 @@ final class HistoryComparisonTest {
    * know the hash.
    */
   private final Map<Long, Integer> errors = new HashMap<>();
-
-  /** Off, only a comparison of all data can find a difference. */
-  private boolean comparesWindows = true;
 
   private TestMember leader;
   private PeerCalls outsider;
@@ -81,20 +78,14 @@ final class HistoryComparisonTest {
       contradicted.add(member);
     }
     Integer error = errors.get(member);
-    if (error != null && comparesWindows && request instanceof PeerRequest.WindowHash) {
+    if (error != null && request instanceof PeerRequest.WindowHash) {
       return askLeader(request)
           .thenApply(response ->
-              response instanceof PeerResponse.CompactionHash own
-                  ? new PeerResponse.CompactionHash(own.hash() + error, own.compactRevision())
+              response instanceof PeerResponse.Hash own
+                  ? new PeerResponse.Hash(own.hash() + error, own.compactRevision())
                   : response);
     }
-    long revision = request instanceof PeerRequest.ContentHash question ? question.revision() : 0;
-    if (error == null || revision == 0) {
-      return CompletableFuture.completedFuture(new PeerResponse.NotNow());
-    }
-    var own = leader.hash(revision);
-    return CompletableFuture.completedFuture(
-        new PeerResponse.CompactionHash(own.hash() + error, own.compactRevision()));
+    return CompletableFuture.completedFuture(new PeerResponse.NotNow());
   }
 
   private void compact() {
@@ -209,13 +200,14 @@ final class HistoryComparisonTest {
 
   @Test
   void allDataIsComparedAsOftenAsTheOperatorWants() {
-    comparesWindows = false;
     leader.put("key", "value", 0);
+    // The next regular pass is due an hour after this one, at minute 61.
+    time.passMillis(2 * MINUTE_MILLIS);
     errors.put(others.getFirst(), 1);
-    time.passMillis(59 * MINUTE_MILLIS);
+    time.passMillis(57 * MINUTE_MILLIS);
     assertThat(alarms()).isEmpty();
 
-    time.passMillis(2 * MINUTE_MILLIS);
+    time.passMillis(MINUTE_MILLIS + 10_000);
 
     assertThat(alarms()).containsExactly(new Alarm(others.getFirst(), Alarm.Kind.CORRUPT));
   }
@@ -226,7 +218,7 @@ final class HistoryComparisonTest {
 
     time.passMillis(61 * MINUTE_MILLIS);
 
-    assertThat(leader.logged).filteredOn(line -> line.contains("left out")).hasSize(1);
+    assertThat(leader.logged).filteredOn(line -> line.contains("could not be compared")).hasSize(1);
   }
 
   @Test
@@ -252,7 +244,7 @@ final class HistoryComparisonTest {
         .configuration(new Configuration(others, List.of(TestMember.LEADER)));
 
     assertThat(leader.done(leader.kernel.findDifferingMembers())).isEmpty();
-    assertThat(askForContentHash(revision)).isEqualTo(new PeerResponse.CompactionHash(hash, -1));
+    assertThat(askForContentHash(revision)).isEqualTo(new PeerResponse.Hash(hash, -1));
   }
 
   @Test
@@ -263,7 +255,7 @@ final class HistoryComparisonTest {
     leader.compact(revision, true);
 
     assertThat(askForContentHash(revision))
-        .isEqualTo(new PeerResponse.CompactionHash(leader.hash(0).hash(), revision));
+        .isEqualTo(new PeerResponse.Hash(leader.hash(0).hash(), revision));
   }
 
   private PeerResponse askForContentHash(long revision) {
