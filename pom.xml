@@ -24,9 +24,10 @@
   <modules>
     <module>packaging/bom</module>
     <module>spi</module>
-    <module>support/internal</module>
     <module>testing/virtual-time</module>
+    <module>support/internal</module>
     <module>testing/harness</module>
+    <module>testing/lane-check</module>
     <module>conformance-tests</module>
     <module>archive-s3</module>
     <module>auth-rbac</module>
@@ -78,9 +79,9 @@
 
     <!--
       Options for every test JVM. RocksDB and Netty load native libraries. Netty and protobuf
-      still use sun.misc.Unsafe, about which the JVM would otherwise warn once per run.
+      still use sun.misc.Unsafe, about which the JVM would otherwise warn once per run. lane-check attaches an agent.
     -->
-    <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dcairn.effort=${cairn.effort} ${coverage.agent}</argLine>
+    <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -Djdk.attach.allowAttachSelf=true -Dcairn.effort=${cairn.effort} ${coverage.agent}</argLine>
     <!-- The storage kit explores this percentage of its default. .ci/soak raises it. -->
     <cairn.effort>6</cairn.effort>
     <!-- "./build coverage" sets this. -->
@@ -128,6 +129,7 @@
     <assertj.version>3.27.7</assertj.version>
     <aws-sdk.version>2.61.10</aws-sdk.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <byte-buddy.version>1.18.17</byte-buddy.version>
     <checker-qual.version>4.5.0</checker-qual.version>
     <commonmark.version>0.33.0</commonmark.version>
     <dagger.version>2.61</dagger.version>
@@ -344,6 +346,11 @@
       </dependency>
       <dependency>
         <groupId>io.cairn</groupId>
+        <artifactId>cairn-lane-check</artifactId>
+        <version>${revision}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.cairn</groupId>
         <artifactId>cairn-http2</artifactId>
         <version>${revision}</version>
       </dependency>
@@ -468,6 +475,11 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcprov-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>net.bytebuddy</groupId>
+        <artifactId>byte-buddy-agent</artifactId>
+        <version>${byte-buddy.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>

@@ -70,6 +70,11 @@
       <artifactId>cairn-environment</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-lane-check</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * ARCHITECTURE.md lists every module, and docs/internals/lanes-and-locks.md lists every lane and
- * lock of a server. Every type named in these two files exists. Every test named on any page
- * exists.
+ * ARCHITECTURE.md lists every module, and docs/internals/lanes-and-locks.md lists every lane of a
+ * server, and every lock without {@code GuardedBy}. Every type named in these two files exists, and
+ * so does every test named on any page, and every lane that {@code OnLane} names.
  */
 final class ArchitectureMapTest {
   private static final String MAP = "ARCHITECTURE.md";
@@ -35,7 +35,23 @@ final class ArchitectureMapTest {
           "^(?!\\s*(\\*|//)).*(\\bsynchronized\\b|new (Reentrant|Stamped)Lock)", Pattern.MULTILINE);
 
   private static final Pattern LANE =
-      Pattern.compile("(?:\\.lane|lazily|LazyLane)\\((?:scheduler, )?\"(?<name>[^\"]+)\"");
+      Pattern.compile("(?:\\.lane|lazily|LazyLane)\\((?:[\\w.()]+, )?\"(?<name>[^\"]+)\"");
+
+  private static final Pattern OWNER = Pattern.compile("@OnLane\\(\"(?<name>[^\"]*)\"");
+
+  /** The values of {@code OnLane} that are not lanes of a scheduler. */
+  private static final Set<String> OTHER_OWNERS =
+      Set.of(
+          "any",
+          "caller",
+          "owner",
+          "simulation",
+          "event loop of the connection",
+          "grpc-accept",
+          "peer-network",
+          "journal",
+          "cairn-client-io",
+          "cairn-client-timer");
 
   /** Matches a type name, optionally preceded by a package directory or followed by a member. */
   private static final Pattern NAMED_TYPE =
@@ -60,6 +76,12 @@ final class ArchitectureMapTest {
         "kernel/src/main/java/Locked.java",
         "/** Nothing synchronized. */ class Locked { synchronized void a() {} }");
     plant("kernel/src/main/java/Known.java", "class Known { Object o = new ReentrantLock(); }");
+    plant(
+        "kernel/src/main/java/Owned.java",
+        "@OnLane(\"flush\") class Owned { @OnLane(\"flusher\") }");
+    plant(
+        "kernel/src/main/java/Guarded.java",
+        "@GuardedBy(\"this\") int a; synchronized void a() {}");
     plant("kernel/src/main/java/Free.java", "class Free {\n  // Not synchronized.\n}");
     plant(
         "kernel/src/main/java/Lanes.java", "scheduler.lane(\"raft\"); scheduler.lane(\"flush\");");
@@ -69,6 +91,7 @@ final class ArchitectureMapTest {
 
     assertThat(complaints(new SourceTree(folder)))
         .containsExactlyInAnyOrder(
+            "Owned: there is no lane flusher",
             "ARCHITECTURE.md: module auth is missing",
             "ARCHITECTURE.md: there is no type Gone",
             "docs/internals/lanes-and-locks.md: lane flush is missing",
@@ -95,7 +118,7 @@ final class ArchitectureMapTest {
         LANE.matcher(text)
             .results()
             .forEach(lane -> lanesAndLocks.add("lane " + lane.group("name")));
-        if (LOCK.matcher(text).find()) {
+        if (LOCK.matcher(text).find() && !text.contains("@GuardedBy")) {
           lanesAndLocks.add("lock " + typeOf(source));
         }
       }
@@ -103,6 +126,14 @@ final class ArchitectureMapTest {
     Set<String> types =
         sources.stream().map(ArchitectureMapTest::typeOf).collect(Collectors.toSet());
     List<String> complaints = new ArrayList<>();
+    for (Path source : sources) {
+      OWNER
+          .matcher(SourceTree.read(source))
+          .results()
+          .map(owner -> owner.group("name"))
+          .filter(name -> !OTHER_OWNERS.contains(name) && !lanesAndLocks.contains("lane " + name))
+          .forEach(name -> complaints.add(typeOf(source) + ": there is no lane " + name));
+    }
     complaints.addAll(complaints(tree, MAP, modules, types));
     complaints.addAll(complaints(tree, LANES_AND_LOCKS, lanesAndLocks, types));
     for (Path page : tree.filesEndingIn(".md")) {

@@ -42,6 +42,7 @@ final class CodeRules {
     "..io.cairn.grpctls..",
     "..io.cairn.http2..",
     "..io.cairn.junit..",
+    "..io.cairn.lanecheck..",
     "..io.cairn.operations..",
     "..io.cairn.packaging..",
     "..io.cairn.simulator.command..",

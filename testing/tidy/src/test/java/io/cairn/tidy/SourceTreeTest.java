@@ -16,7 +16,7 @@ final class SourceTreeTest {
   @Test
   void everyModuleOfTheProductIsFound() {
     assertThat(SourceTree.ofThisBuild().modules())
-        .hasSize(42)
+        .hasSize(43)
         .allSatisfy(module -> assertThat(module.resolve("src")).isDirectory());
   }
 
