@@ -67,7 +67,7 @@ public final class RecordCache implements AutoCloseable {
   // Written by the lane, and at first by a thread that offers a record. Any recent value will do.
   private volatile long borrowedBytesMax = UNMEASURED;
 
-  // The recent log offers no more records before this revision. Written by the lane that flushes.
+  // The recent log offers no more records before this revision. Written by the flusher.
   private volatile long offeredRevision;
 
   // Only the lane uses this.
@@ -193,8 +193,13 @@ public final class RecordCache implements AutoCloseable {
     }
   }
 
-  /** Reports that a snapshot has replaced the state, so that any key may have changed. */
-  public void replacedAll() {
+  /**
+   * Reports a recovered state or a snapshot, in which any key may have changed.
+   *
+   * @param recentRevision the first revision that the state's recent log can offer
+   */
+  public void replacedAll(long recentRevision) {
+    offeredRevision = recentRevision;
     borrowed.replacedAll();
   }
 

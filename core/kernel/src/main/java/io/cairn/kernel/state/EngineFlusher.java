@@ -141,6 +141,7 @@ public final class EngineFlusher implements FlushedEngine {
     this.whenDamaged = whenDamaged;
     this.newest = recovered;
     this.committedRecords = recovered.recent();
+    cache.replacedAll(committedRecords.firstRevision());
     this.committedPutBytes = recovered.index().putBytes();
     this.committedIndex = recovered.appliedIndex();
     // The engine's recovered state is not guaranteed to survive another crash (S4), so the log must
@@ -374,7 +375,7 @@ public final class EngineFlusher implements FlushedEngine {
       State state = installed.get();
       engine = state.store().engine();
       committedRecords = state.recent();
-      cache.replacedAll();
+      cache.replacedAll(committedRecords.firstRevision());
       committedPutBytes = state.index().putBytes();
       committedIndex = state.appliedIndex();
       durableIndex = state.appliedIndex();

@@ -107,10 +107,23 @@ final class RecordCacheTest {
     IntStream.range(0, 40_000).forEach(key -> put(key, 1000));
 
     if (isSnapshot) {
-      cache.replacedAll();
+      cache.replacedAll(log.publish().firstRevision());
     } else {
       current.values().forEach(main -> cache.replaced(main, 0));
     }
+    time.passMillis(3000);
+
+    assertThat(cache.borrowedBytes()).isLessThan(12 * MIB);
+  }
+
+  @Test
+  void deletionsAfterAStartDoNotWaitForTheRecentLog() {
+    spare.limitBytes = 1 << 30;
+    cache.replacedAll(RECORDS);
+    LongStream.range(0, RECORDS).forEach(main -> cache.read(main, 0, SMALL, false, () -> true));
+    assertThat(cache.borrowedBytes()).isGreaterThan(24 * MIB);
+
+    LongStream.range(0, RECORDS).forEach(main -> cache.replaced(main, 0));
     time.passMillis(3000);
 
     assertThat(cache.borrowedBytes()).isLessThan(12 * MIB);
