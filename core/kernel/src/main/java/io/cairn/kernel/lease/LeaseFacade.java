@@ -290,6 +290,8 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
     List<Lease> leases = new ArrayList<>();
     AccessView access = callers.view();
     for (Lease lease : registry.listLeases()) {
+      // This comes first, because anybody may read a lease that has no keys yet.
+      boolean isWanted = !onlyOwn || permissions.hasKeys(lease.id());
       Reason refusal =
           caller.call().ended()
               ? new Reason.CallCanceled()
@@ -297,7 +299,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
       if (refusal != null && !(onlyOwn && refusal instanceof Reason.PermissionDenied)) {
         return StoreFutures.refused(refusal);
       }
-      if (refusal == null && (!onlyOwn || permissions.hasKeys(lease.id()))) {
+      if (refusal == null && isWanted) {
         leases.add(lease);
       }
     }

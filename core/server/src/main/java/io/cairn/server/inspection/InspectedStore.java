@@ -39,7 +39,7 @@ public final class InspectedStore {
     RevisionClock clock = new RevisionClock(time, kernel.published().state().revision());
     kernel.published().listen((_, state) -> clock.reached(state.revision()));
     UndoRuns undos = new UndoRuns(store, clock, lane, scheduler.lane("undo"), log, dataDirectory);
-    Inspector inspector = new Inspector(store.kv(), kernel, clock, meter, lane, undos);
+    Inspector inspector = new Inspector(store, kernel, clock, meter, lane, undos);
     kernel.peerInspection().respondWith(inspector::respondToPeer);
     return HookedStore.of(store, meter, inspector::respond);
   }

@@ -14,10 +14,10 @@ import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
-import io.cairn.spi.store.KvService;
 import io.cairn.spi.store.Member;
 import io.cairn.spi.store.RangeUsage;
 import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreService;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -44,7 +44,7 @@ final class Inspector {
   /** A watcher lags if it has not been sent an event of this age. */
   private static final long LAG_MILLIS = 1000;
 
-  private final KvService kv;
+  private final StoreService store;
   private final Kernel kernel;
   private final RevisionClock clock;
   private final Meter meter;
@@ -56,8 +56,13 @@ final class Inspector {
   private final AtomicInteger ofAdministrators = new AtomicInteger();
 
   Inspector(
-      KvService kv, Kernel kernel, RevisionClock clock, Meter meter, Lane lane, UndoRuns undos) {
-    this.kv = kv;
+      StoreService store,
+      Kernel kernel,
+      RevisionClock clock,
+      Meter meter,
+      Lane lane,
+      UndoRuns undos) {
+    this.store = store;
     this.kernel = kernel;
     this.clock = clock;
     this.meter = meter;
@@ -128,14 +133,13 @@ final class Inspector {
 
   private CompletionStage<?> answer(Caller caller, String user, Question question) {
     return switch (question) {
-      case Question.Usage usage -> kv.usage(caller, usage.request());
+      case Question.Usage usage -> store.kv().usage(caller, usage.request());
       case Question.History history -> changes(caller, history);
       case Question.Age(long revision) ->
           CompletableFuture.completedFuture(clock.ageMillis(revision));
       case Question.Undo undo -> undos.start(caller, user, undo, meter.now());
       case Question.Undos _ -> CompletableFuture.completedFuture(undos.list(user, meter.now()));
-      case Question.OwnLeases _ ->
-          kernel.lease().listOwn(caller).thenApply(leases -> LeaseIds.of(leases.ids()));
+      case Question.OwnLeases _ -> ownLeases(caller);
       case Question.UndoRun(String run) ->
           CompletableFuture.completedFuture(undos.stateOf(user, run));
       case Question.Ages(var revisions) -> agesOf(revisions);
@@ -155,6 +159,15 @@ final class Inspector {
     };
   }
 
+  private CompletionStage<LeaseIds> ownLeases(Caller caller) {
+    // The first request shows a query of leases to the interceptors.
+    return store
+        .lease()
+        .timeToLive(caller, 0, false)
+        .thenCompose(_ -> kernel.lease().listOwn(caller))
+        .thenApply(leases -> LeaseIds.of(leases.ids()));
+  }
+
   private CompletionStage<Changes> changes(Caller caller, Question.History history) {
     Reason refusal = kernel.memberStatus().rejectionWithoutLeader(caller);
     if (refusal != null) {
@@ -162,7 +175,9 @@ final class Inspector {
     }
     long until = history.until() > 0 ? history.until() : Long.MAX_VALUE;
     // The first request shows the range to the interceptors and the audit log.
-    return kv.usage(caller, new RangeUsage.Request(history.range(), 0, 1))
+    return store
+        .kv()
+        .usage(caller, new RangeUsage.Request(history.range(), 0, 1))
         .thenCompose(_ ->
             kernel
                 .kv()

@@ -10,6 +10,8 @@ import io.cairn.client.CairnClient;
 import io.cairn.client.Lease;
 import io.cairn.distribution.standard.StandardDistribution;
 import io.cairn.endtoend.Eventually;
+import io.cairn.spi.interceptor.Request;
+import io.cairn.spi.store.Refusal;
 import java.net.URLEncoder;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -185,6 +187,18 @@ final class ConsoleApiTest {
       assertThat(server.send(inspect("{ask:OwnLeases}", token)).body())
           .isEqualTo("{\"ids\":[%d],\"all\":true}".formatted(own.id()));
       assertThat(server.post(pathOf("{ask:OwnLeases}"), "").statusCode()).isEqualTo(400);
+    }
+  }
+
+  @Test
+  void policyOnLeasesAppliesToOwnLeases(@TempDir Path directory) throws Exception {
+    var policy = new WriteFaults(Request.Kind.LEASE_QUERY);
+    policy.set(_ -> {
+      throw Refusal.PERMISSION_DENIED.because("leases are private");
+    });
+
+    try (HttpServer open = HttpServer.start(new StandardDistribution().with(policy), directory)) {
+      assertThat(ask(open, "{ask:OwnLeases}")).contains("leases are private");
     }
   }
 

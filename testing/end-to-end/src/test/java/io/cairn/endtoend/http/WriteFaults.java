@@ -20,6 +20,17 @@ final class WriteFaults implements InterceptorPlugin, AsyncInterceptor {
   // The test's thread writes this, and the member's workers read it.
   private volatile Consumer<Request> fault = _ -> {};
 
+  private final Request.Kind kind;
+
+  WriteFaults() {
+    this(Request.Kind.TXN);
+  }
+
+  /** Disturbs requests of another kind. */
+  WriteFaults(Request.Kind kind) {
+    this.kind = kind;
+  }
+
   void set(Consumer<Request> next) {
     fault = next;
   }
@@ -58,7 +69,7 @@ final class WriteFaults implements InterceptorPlugin, AsyncInterceptor {
 
   @Override
   public CompletionStage<?> checkAsync(Request request, Executor workers) {
-    return request.kind() == Request.Kind.TXN
+    return request.kind() == kind
         ? CompletableFuture.runAsync(() -> fault.accept(request), workers)
         : CompletableFuture.completedFuture(null);
   }
