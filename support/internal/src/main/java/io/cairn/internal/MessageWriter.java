@@ -128,13 +128,17 @@ public class MessageWriter {
       return false;
     }
     if (head < count) {
-      int used = array.length - head;
-      byte[] grown = new byte[Math.max(array.length * 2, used + count + 32)];
-      System.arraycopy(array, head, grown, grown.length - used, used);
-      head = grown.length - used;
-      array = grown;
+      grow(count);
     }
     head -= count;
     return true;
+  }
+
+  private void grow(int count) {
+    int used = array.length - head;
+    byte[] grown = new byte[Math.max(array.length * 2, used + count + 32)];
+    System.arraycopy(array, head, grown, grown.length - used, used);
+    head = grown.length - used;
+    array = grown;
   }
 }
