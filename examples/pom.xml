@@ -36,8 +36,32 @@
   </modules>
 
   <properties>
+    <java.module.name>com.example</java.module.name>
     <!-- The examples are meant to be copied, so they are not published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
   </properties>
+
+  <profiles>
+    <profile>
+      <!-- An example with this service file is a plugin, and is tested with a conformance kit. -->
+      <id>plugin</id>
+      <activation>
+        <file>
+          <exists>src/main/resources/META-INF/services/io.cairn.spi.plugin.Plugin</exists>
+        </file>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.cairn</groupId>
+          <artifactId>cairn-spi</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.cairn</groupId>
+          <artifactId>cairn-conformance-tests</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

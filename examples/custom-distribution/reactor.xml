@@ -1,8 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- SPDX-License-Identifier: Apache-2.0 -->
-<project xmlns="http://maven.apache.org/POM/4.0.0"
-         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+<project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
 
   <!-- Cairn's own build uses this file. Your project needs only pom.xml. -->
@@ -13,13 +11,6 @@
   </parent>
 
   <artifactId>cairn-example-custom-distribution</artifactId>
-
-  <name>Cairn example: a distribution</name>
-  <description>A server on LMDB alone, put together from published parts.</description>
-
-  <properties>
-    <java.module.name>com.example.smallserver</java.module.name>
-  </properties>
 
   <dependencies>
     <dependency>

@@ -1,8 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- SPDX-License-Identifier: Apache-2.0 -->
-<project xmlns="http://maven.apache.org/POM/4.0.0"
-         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+<project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
 
   <!-- Cairn's own build uses this file. Your project needs only pom.xml. -->
@@ -13,23 +11,4 @@
   </parent>
 
   <artifactId>cairn-example-redis-transport</artifactId>
-
-  <name>Cairn example: a transport</name>
-  <description>A transport for the commands GET, SET, DEL and AUTH of Redis.</description>
-
-  <properties>
-    <java.module.name>com.example.redis</java.module.name>
-  </properties>
-
-  <dependencies>
-    <dependency>
-      <groupId>io.cairn</groupId>
-      <artifactId>cairn-spi</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.cairn</groupId>
-      <artifactId>cairn-conformance-tests</artifactId>
-      <scope>test</scope>
-    </dependency>
-  </dependencies>
 </project>
