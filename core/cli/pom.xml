@@ -104,85 +104,20 @@
         <filtering>true</filtering>
       </resource>
       <resource>
-        <directory>../../examples/toy-backend</directory>
-        <targetPath>io/cairn/cli/templates/backend</targetPath>
+        <directory>../../examples</directory>
+        <targetPath>io/cairn/cli/templates</targetPath>
         <filtering>true</filtering>
         <includes>
-          <include>pom.xml</include>
-          <include>src/**</include>
+          <include>*/pom.xml</include>
+          <include>*/src/**</include>
         </includes>
-      </resource>
-      <resource>
-        <directory>../../examples/solo-consensus</directory>
-        <targetPath>io/cairn/cli/templates/consensus</targetPath>
-        <filtering>true</filtering>
-        <includes>
-          <include>pom.xml</include>
-          <include>src/**</include>
-        </includes>
-      </resource>
-      <resource>
-        <directory>../../examples/htpasswd-login</directory>
-        <targetPath>io/cairn/cli/templates/login</targetPath>
-        <filtering>true</filtering>
-        <includes>
-          <include>pom.xml</include>
-          <include>src/**</include>
-        </includes>
-      </resource>
-      <resource>
-        <directory>../../examples/redis-transport</directory>
-        <targetPath>io/cairn/cli/templates/transport</targetPath>
-        <filtering>true</filtering>
-        <includes>
-          <include>pom.xml</include>
-          <include>src/**</include>
-        </includes>
-      </resource>
-      <resource>
-        <directory>../../examples/sqlfile-archive</directory>
-        <targetPath>io/cairn/cli/templates/archive</targetPath>
-        <filtering>true</filtering>
-        <includes>
-          <include>pom.xml</include>
-          <include>src/**</include>
-        </includes>
-      </resource>
-      <resource>
-        <directory>../../examples/deflate-decorator</directory>
-        <targetPath>io/cairn/cli/templates/decorator</targetPath>
-        <filtering>true</filtering>
-        <includes>
-          <include>pom.xml</include>
-          <include>src/**</include>
-        </includes>
-      </resource>
-      <resource>
-        <directory>../../examples/space-extension</directory>
-        <targetPath>io/cairn/cli/templates/extension</targetPath>
-        <filtering>true</filtering>
-        <includes>
-          <include>pom.xml</include>
-          <include>src/**</include>
-        </includes>
-      </resource>
-      <resource>
-        <directory>../../examples/json-policy</directory>
-        <targetPath>io/cairn/cli/templates/interceptor</targetPath>
-        <filtering>true</filtering>
-        <includes>
-          <include>pom.xml</include>
-          <include>src/**</include>
-        </includes>
-      </resource>
-      <resource>
-        <directory>../../examples/count-route</directory>
-        <targetPath>io/cairn/cli/templates/route</targetPath>
-        <filtering>true</filtering>
-        <includes>
-          <include>pom.xml</include>
-          <include>src/**</include>
-        </includes>
+        <excludes>
+          <!-- These are not plugins. -->
+          <exclude>*-distribution/**</exclude>
+          <exclude>console/**</exclude>
+          <exclude>embedded/**</exclude>
+          <exclude>presence/**</exclude>
+        </excludes>
       </resource>
     </resources>
     <plugins>

@@ -18,8 +18,8 @@ import java.util.regex.Pattern;
  * the examples into the templates, so users start from tested code.
  */
 record PluginProject(Kind kind, String name, String javaPackage) {
-  /** An example project, described by its class name prefix and its plugin name. */
-  private record Example(String classPrefix, String name) {}
+  /** An example project, described by its template, its class name prefix and its plugin name. */
+  private record Example(String template, String classPrefix, String name) {}
 
   private static final Pattern DEPENDENCIES =
       Pattern.compile("(?sm)(?<=^  <dependencies>\n).*?(?=^  </dependencies>)");
@@ -35,18 +35,18 @@ record PluginProject(Kind kind, String name, String javaPackage) {
           <cairn.kept>src/test/kept/${project.version}.zip</cairn.kept>
       """;
 
-  /** The word for a kind on the command line, which also names its template. */
+  /** The word for a kind on the command line. */
   static String wordFor(Kind kind) {
     return kind == Kind.STORAGE ? "backend" : kind.name().toLowerCase(Locale.ROOT);
   }
 
   /** Returns the project's files as a map from path to content. */
   Map<String, String> files(String group) throws IOException, ToolException {
-    String template = wordFor(kind);
+    String template = example().template();
     if (StandardPlugin.find(name).filter(taken -> taken.kind() == kind).isPresent()
         || (kind == Kind.ARCHIVE && name.equals("file"))) {
       throw NewCommand.invalid(
-          "Cairn already has the %s '%s'; choose another name".formatted(template, name));
+          "Cairn already has the %s '%s'; choose another name".formatted(wordFor(kind), name));
     }
     List<String> paths = Templates.list(template + "/src");
     List<String> suffixes =
@@ -83,18 +83,18 @@ record PluginProject(Kind kind, String name, String javaPackage) {
 
   private Example example() {
     return switch (kind) {
-      case ARCHIVE -> new Example("SqlFile", "sqlfile");
-      case AUTH -> new Example("Strict", "strict");
-      case CONSENSUS -> new Example("Solo", "solo");
-      case DECORATOR -> new Example("Deflate", "deflate");
-      case EXTENSION -> new Example("Space", "space");
-      case INTERCEPTOR -> new Example("Json", "json");
-      case LOGIN -> new Example("Htpasswd", "htpasswd");
-      case NETWORK -> new Example("Pinned", "pinned");
-      case ROUTE -> new Example("Count", "count");
-      case STORAGE -> new Example("Toy", "toy");
-      case TLS -> new Example("San", "san");
-      case TRANSPORT -> new Example("Redis", "resp");
+      case ARCHIVE -> new Example("sqlfile-archive", "SqlFile", "sqlfile");
+      case AUTH -> new Example("auth", "Strict", "strict");
+      case CONSENSUS -> new Example("solo-consensus", "Solo", "solo");
+      case DECORATOR -> new Example("deflate-decorator", "Deflate", "deflate");
+      case EXTENSION -> new Example("space-extension", "Space", "space");
+      case INTERCEPTOR -> new Example("json-policy", "Json", "json");
+      case LOGIN -> new Example("htpasswd-login", "Htpasswd", "htpasswd");
+      case NETWORK -> new Example("network", "Pinned", "pinned");
+      case ROUTE -> new Example("count-route", "Count", "count");
+      case STORAGE -> new Example("toy-backend", "Toy", "toy");
+      case TLS -> new Example("tls", "San", "san");
+      case TRANSPORT -> new Example("redis-transport", "Redis", "resp");
     };
   }
 
