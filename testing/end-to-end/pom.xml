@@ -22,6 +22,7 @@
     <!-- Other modules wait for these tests, so they use two JVMs. -->
     <unit.test.jvms>2</unit.test.jvms>
     <!-- This module has only tests, so it is not published. -->
+    <jar.skipIfEmpty>true</jar.skipIfEmpty>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
   </properties>
@@ -90,12 +91,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <skipIfEmpty>true</skipIfEmpty>
-        </configuration>
-      </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>

@@ -19,6 +19,7 @@
 
   <properties>
     <java.module.name>io.cairn.races</java.module.name>
+    <jar.skipIfEmpty>true</jar.skipIfEmpty>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
     <test.annotation.processing>full</test.annotation.processing>
@@ -100,12 +101,6 @@
               <version>${jcstress.version}</version>
             </path>
           </annotationProcessorPaths>
-        </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <skipIfEmpty>true</skipIfEmpty>
         </configuration>
       </plugin>
     </plugins>
