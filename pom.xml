@@ -5,20 +5,19 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <groupId>io.cairn</groupId>
+  <!-- The BOM has the versions of Cairn's modules, and of the libraries that it pins for users. -->
+  <parent>
+    <groupId>io.cairn</groupId>
+    <artifactId>cairn-bom</artifactId>
+    <version>${revision}</version>
+    <relativePath>packaging/bom/pom.xml</relativePath>
+  </parent>
+
   <artifactId>cairn-parent</artifactId>
-  <version>${revision}</version>
   <packaging>pom</packaging>
 
   <name>Cairn</name>
   <description>A modular, strongly consistent, replicated key-value store that speaks etcd's v3 API.</description>
-  <licenses>
-    <license>
-      <name>Apache-2.0</name>
-      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
-      <distribution>repo</distribution>
-    </license>
-  </licenses>
 
   <!-- Dependencies come before the modules that use them. tidy checks all modules, so it is last. -->
   <modules>
@@ -69,7 +68,6 @@
   </modules>
 
   <properties>
-    <revision>0.1.0-SNAPSHOT</revision>
     <!-- "./build release" sets both the revision and this. -->
     <cairn.commit>unknown</cairn.commit>
 
@@ -132,31 +130,20 @@
     <byte-buddy.version>1.18.17</byte-buddy.version>
     <checker-qual.version>4.5.0</checker-qual.version>
     <commonmark.version>0.33.0</commonmark.version>
-    <dagger.version>2.61</dagger.version>
-    <error-prone.version>2.54.0</error-prone.version>
     <google-java-format.version>2.0.0</google-java-format.version>
-    <grpc.version>1.86.0</grpc.version>
-    <gson.version>2.15.0</gson.version>
-    <guava.version>33.8.0-jre</guava.version>
     <jacoco.version>0.8.16</jacoco.version>
-    <jakarta-inject.version>2.0.1</jakarta-inject.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jose4j.version>0.9.7</jose4j.version>
-    <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <junit5.version>5.14.5</junit5.version>
     <junit5-platform.version>1.14.5</junit5-platform.version>
     <lmdbjava.version>0.10.0</lmdbjava.version>
-    <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.4</nullaway.version>
-    <opentelemetry.version>1.69.1</opentelemetry.version>
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.15</postgresql.version>
-    <protobuf.version>4.37.1</protobuf.version>
     <rocksdb.version>11.14.0</rocksdb.version>
-    <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>3.2</snakeyaml.version>
     <sqlite.version>3.55.0.0</sqlite.version>
 
@@ -164,14 +151,10 @@
     <!-- 3.2.0 warns about each property of the build when it exports one. -->
     <antrun-plugin.version>3.1.0</antrun-plugin.version>
     <assembly-plugin.version>3.8.0</assembly-plugin.version>
-    <clean-plugin.version>3.5.0</clean-plugin.version>
     <compiler-plugin.version>3.16.0</compiler-plugin.version>
     <dependency-plugin.version>3.11.0</dependency-plugin.version>
-    <deploy-plugin.version>3.2.0</deploy-plugin.version>
     <enforcer-plugin.version>3.8.0</enforcer-plugin.version>
     <exec-plugin.version>3.8.1</exec-plugin.version>
-    <flatten-plugin.version>1.10.2</flatten-plugin.version>
-    <install-plugin.version>3.2.0</install-plugin.version>
     <jar-plugin.version>3.5.1</jar-plugin.version>
     <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
     <moditect-plugin.version>1.3.0.Final</moditect-plugin.version>
@@ -180,7 +163,6 @@
     <protobuf-plugin.version>5.1.14</protobuf-plugin.version>
     <resources-plugin.version>3.5.0</resources-plugin.version>
     <shade-plugin.version>3.6.2</shade-plugin.version>
-    <site-plugin.version>3.22.0</site-plugin.version>
     <source-plugin.version>3.5.0</source-plugin.version>
     <spotless-plugin.version>3.12.0</spotless-plugin.version>
     <surefire-plugin.version>3.7.0</surefire-plugin.version>
@@ -189,35 +171,6 @@
   <dependencyManagement>
     <dependencies>
       <!-- BOMs, which keep the versions of related artifacts aligned. -->
-      <dependency>
-        <groupId>io.grpc</groupId>
-        <artifactId>grpc-bom</artifactId>
-        <version>${grpc.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <!-- The newest patch of the release that grpc-netty is built against. -->
-      <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-bom</artifactId>
-        <version>${netty.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>io.opentelemetry</groupId>
-        <artifactId>opentelemetry-bom</artifactId>
-        <version>${opentelemetry.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>com.google.protobuf</groupId>
-        <artifactId>protobuf-bom</artifactId>
-        <version>${protobuf.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
       <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
@@ -233,117 +186,7 @@
         <scope>import</scope>
       </dependency>
 
-      <!-- Cairn's modules. -->
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-api-grpc</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-api-http</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-api-protos</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-archive</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-archive-s3</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-auth-rbac</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-backend-lmdb</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-backend-memory</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-backend-rocksdb</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-backend-sqlite</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-benchmarks</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-certificates</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-cli</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-client</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-conformance-tests</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-consensus-postgres</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-consensus-raft</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-distribution</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-environment</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-end-to-end</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-grpc-tls</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-harness</artifactId>
-        <version>${revision}</version>
-      </dependency>
+      <!-- Modules that users do not depend on. -->
       <dependency>
         <groupId>io.cairn</groupId>
         <artifactId>cairn-lane-check</artifactId>
@@ -351,78 +194,8 @@
       </dependency>
       <dependency>
         <groupId>io.cairn</groupId>
-        <artifactId>cairn-http2</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-interceptor-rate-limit</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-internal</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-junit</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-kernel</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-member</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-network-grpc</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-operations</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-restore</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-server</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-simulator</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-spi</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-tls</artifactId>
-        <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
         <artifactId>cairn-training</artifactId>
         <version>${revision}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.cairn</groupId>
-        <artifactId>cairn-virtual-time</artifactId>
-        <version>${project.version}</version>
       </dependency>
 
       <!-- Direct dependencies. -->
@@ -430,11 +203,6 @@
         <groupId>com.code-intelligence</groupId>
         <artifactId>jazzer</artifactId>
         <version>${jazzer.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.google.dagger</groupId>
-        <artifactId>dagger</artifactId>
-        <version>${dagger.version}</version>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
@@ -450,11 +218,6 @@
         <groupId>io.etcd</groupId>
         <artifactId>jetcd-core</artifactId>
         <version>${jetcd.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>jakarta.inject</groupId>
-        <artifactId>jakarta.inject-api</artifactId>
-        <version>${jakarta-inject.version}</version>
       </dependency>
       <dependency>
         <groupId>org.assertj</groupId>
@@ -480,11 +243,6 @@
         <groupId>net.bytebuddy</groupId>
         <artifactId>byte-buddy-agent</artifactId>
         <version>${byte-buddy.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.jspecify</groupId>
-        <artifactId>jspecify</artifactId>
-        <version>${jspecify.version}</version>
       </dependency>
       <dependency>
         <groupId>org.lmdbjava</groupId>
@@ -533,28 +291,6 @@
         <artifactId>sqlite-jdbc</artifactId>
         <version>${sqlite.version}</version>
       </dependency>
-
-      <!-- Pinned because several libraries depend on different versions of these. -->
-      <dependency>
-        <groupId>com.google.code.gson</groupId>
-        <artifactId>gson</artifactId>
-        <version>${gson.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.google.errorprone</groupId>
-        <artifactId>error_prone_annotations</artifactId>
-        <version>${error-prone.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.google.guava</groupId>
-        <artifactId>guava</artifactId>
-        <version>${guava.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.slf4j</groupId>
-        <artifactId>slf4j-api</artifactId>
-        <version>${slf4j.version}</version>
-      </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-jdk14</artifactId>
@@ -594,10 +330,6 @@
           <version>${assembly-plugin.version}</version>
         </plugin>
         <plugin>
-          <artifactId>maven-clean-plugin</artifactId>
-          <version>${clean-plugin.version}</version>
-        </plugin>
-        <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
           <version>${compiler-plugin.version}</version>
           <configuration>
@@ -630,10 +362,6 @@
           <version>${dependency-plugin.version}</version>
         </plugin>
         <plugin>
-          <artifactId>maven-deploy-plugin</artifactId>
-          <version>${deploy-plugin.version}</version>
-        </plugin>
-        <plugin>
           <artifactId>maven-enforcer-plugin</artifactId>
           <version>${enforcer-plugin.version}</version>
         </plugin>
@@ -652,10 +380,6 @@
               <configurationParameters>${junit.parameters}</configurationParameters>
             </properties>
           </configuration>
-        </plugin>
-        <plugin>
-          <artifactId>maven-install-plugin</artifactId>
-          <version>${install-plugin.version}</version>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
@@ -677,10 +401,6 @@
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
           <version>${resources-plugin.version}</version>
-        </plugin>
-        <plugin>
-          <artifactId>maven-site-plugin</artifactId>
-          <version>${site-plugin.version}</version>
         </plugin>
         <plugin>
           <artifactId>maven-source-plugin</artifactId>
@@ -726,11 +446,6 @@
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
           <version>${exec-plugin.version}</version>
-        </plugin>
-        <plugin>
-          <groupId>org.codehaus.mojo</groupId>
-          <artifactId>flatten-maven-plugin</artifactId>
-          <version>${flatten-plugin.version}</version>
         </plugin>
         <!-- Only "./build mutate" runs this plugin. -->
         <plugin>
@@ -809,26 +524,10 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <configuration>
+        <configuration combine.self="override">
           <flattenMode>ossrh</flattenMode>
           <updatePomFile>true</updatePomFile>
         </configuration>
-        <executions>
-          <execution>
-            <id>flatten</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>flatten</goal>
-            </goals>
-          </execution>
-          <execution>
-            <id>flatten-clean</id>
-            <phase>clean</phase>
-            <goals>
-              <goal>clean</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
       <!-- "./build format" and the gate run this once for the whole tree. -->
       <plugin>

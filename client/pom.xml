@@ -207,7 +207,7 @@
                 <uptodate property="complete.jar.isCurrent" targetfile="${complete.jar}">
                   <srcfiles dir="${project.basedir}" includes="pom.xml src/main/**"/>
                   <srcfiles dir="${project.build.outputDirectory}" includes="**/*.class"/>
-                  <srcfiles file="${project.basedir}/../pom.xml"/>
+                  <srcfiles dir="${project.basedir}/.." includes="pom.xml packaging/bom/pom.xml"/>
                   <srcfiles file="${io.cairn:cairn-certificates:jar}"/>
                   <srcfiles file="${io.cairn:cairn-internal:jar}"/>
                 </uptodate>

@@ -5,18 +5,46 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <parent>
-    <groupId>io.cairn</groupId>
-    <artifactId>cairn-parent</artifactId>
-    <version>${revision}</version>
-    <relativePath>../../pom.xml</relativePath>
-  </parent>
-
+  <!-- The root POM inherits from this one, so Cairn is built and tested with the versions that users get. -->
+  <groupId>io.cairn</groupId>
   <artifactId>cairn-bom</artifactId>
+  <version>${revision}</version>
   <packaging>pom</packaging>
 
   <name>Cairn BOM</name>
   <description>Import this to assemble a distribution from parts that belong together.</description>
+  <licenses>
+    <license>
+      <name>Apache-2.0</name>
+      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
+      <distribution>repo</distribution>
+    </license>
+  </licenses>
+
+  <properties>
+    <revision>0.1.0-SNAPSHOT</revision>
+
+    <!-- Dependencies, alphabetical. -->
+    <dagger.version>2.61</dagger.version>
+    <error-prone.version>2.54.0</error-prone.version>
+    <grpc.version>1.86.0</grpc.version>
+    <gson.version>2.15.0</gson.version>
+    <guava.version>33.8.0-jre</guava.version>
+    <jakarta-inject.version>2.0.1</jakarta-inject.version>
+    <jspecify.version>1.0.1</jspecify.version>
+    <!-- The newest patch of the release that grpc-netty is built against. -->
+    <netty.version>4.2.22.Final</netty.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <slf4j.version>2.0.20</slf4j.version>
+
+    <!-- Plugins, alphabetical. -->
+    <clean-plugin.version>3.5.0</clean-plugin.version>
+    <deploy-plugin.version>3.2.0</deploy-plugin.version>
+    <flatten-plugin.version>1.10.2</flatten-plugin.version>
+    <install-plugin.version>3.2.0</install-plugin.version>
+    <site-plugin.version>3.22.0</site-plugin.version>
+  </properties>
 
   <dependencyManagement>
     <dependencies>
@@ -283,20 +311,61 @@
   </dependencyManagement>
 
   <build>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <artifactId>maven-clean-plugin</artifactId>
+          <version>${clean-plugin.version}</version>
+        </plugin>
+        <plugin>
+          <artifactId>maven-deploy-plugin</artifactId>
+          <version>${deploy-plugin.version}</version>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>flatten-maven-plugin</artifactId>
+          <version>${flatten-plugin.version}</version>
+        </plugin>
+        <plugin>
+          <artifactId>maven-install-plugin</artifactId>
+          <version>${install-plugin.version}</version>
+        </plugin>
+        <plugin>
+          <artifactId>maven-site-plugin</artifactId>
+          <version>${site-plugin.version}</version>
+        </plugin>
+      </plugins>
+    </pluginManagement>
+
     <plugins>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
         <configuration>
           <flattenMode>bom</flattenMode>
+          <updatePomFile>true</updatePomFile>
           <pomElements>
-            <!-- Remove the inherited dependencies and properties, which only modules with code need. -->
-            <dependencies>remove</dependencies>
             <properties>remove</properties>
             <!-- Without the properties, every version has to be written out. -->
             <dependencyManagement>extended_interpolate</dependencyManagement>
           </pomElements>
         </configuration>
+        <executions>
+          <execution>
+            <id>flatten</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
+          </execution>
+          <execution>
+            <id>flatten-clean</id>
+            <phase>clean</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -19,11 +19,14 @@ final class ExamplesTest {
   @Test
   void pomsStandAloneWithTheVersionsOfThisBuild() {
     List<Path> poms = new SourceTree(root.resolve("examples")).filesEndingIn("reactor.xml");
+    String inherited =
+        SourceTree.read(root.resolve("pom.xml"))
+            + SourceTree.read(root.resolve("packaging/bom/pom.xml"));
 
     assertThat(poms).isNotEmpty();
     for (Path inBuild : poms) {
       Path alone = inBuild.resolveSibling("pom.xml");
-      String tested = SourceTree.read(root.resolve("pom.xml")) + SourceTree.read(inBuild);
+      String tested = inherited + SourceTree.read(inBuild);
       assertThat(alone).content().doesNotContain("<parent>");
       assertThat(VERSION.matcher(SourceTree.read(alone)).results().map(found -> found.group(1)))
           .as("the versions in %s that this build does not use", alone)
