@@ -117,6 +117,8 @@
     <!-- With the AWS variables of both plugins, this keeps tests from using the credentials of the developer or the machine. -->
     <surefire.excludedEnvironmentVariables>AWS_ACCESS_KEY_ID,AWS_SECRET_ACCESS_KEY,AWS_WEB_IDENTITY_TOKEN_FILE,AWS_CONTAINER_CREDENTIALS_RELATIVE_URI,AWS_CONTAINER_CREDENTIALS_FULL_URI</surefire.excludedEnvironmentVariables>
     <failsafe.excludedEnvironmentVariables>${surefire.excludedEnvironmentVariables}</failsafe.excludedEnvironmentVariables>
+    <!-- Modules that have only tests set this to true. -->
+    <jar.skipIfEmpty>false</jar.skipIfEmpty>
     <!-- Internal modules set this to true. -->
     <maven.deploy.skip>false</maven.deploy.skip>
     <!-- Modules with published packages set this to false. -->
@@ -385,6 +387,7 @@
           <artifactId>maven-jar-plugin</artifactId>
           <version>${jar-plugin.version}</version>
           <configuration>
+            <skipIfEmpty>${jar.skipIfEmpty}</skipIfEmpty>
             <archive>
               <manifestEntries>
                 <Automatic-Module-Name>${java.module.name}</Automatic-Module-Name>
