@@ -53,67 +53,6 @@ public record Knobs(
   private static final int SHORT_SEGMENT_BYTES = 8 << 10;
   private static final int LONG_PIPELINE = 512;
 
-  /** Creates knobs with watch size limits so high that no simulation reaches them. */
-  public Knobs(
-      int heartbeatMillis,
-      int electionMillis,
-      int segmentBytes,
-      int entriesForOthers,
-      int appendBytes,
-      int inflight,
-      int windowBytes,
-      int flushOperations,
-      int flushBytes,
-      int flushMillis,
-      int unflushedBytes,
-      int barrierBytes,
-      int progressMillis,
-      int requestMillis,
-      int probePerMille) {
-    this(
-        heartbeatMillis,
-        electionMillis,
-        segmentBytes,
-        entriesForOthers,
-        appendBytes,
-        inflight,
-        windowBytes,
-        flushOperations,
-        flushBytes,
-        flushMillis,
-        unflushedBytes,
-        barrierBytes,
-        progressMillis,
-        requestMillis,
-        probePerMille,
-        FRAGMENT_BYTES,
-        RECENT_BYTES,
-        0);
-  }
-
-  /** Returns a copy with the given size limits for watchers. */
-  public Knobs withWatchSizes(int otherFragmentBytes, int otherRecentBytes) {
-    return new Knobs(
-        heartbeatMillis,
-        electionMillis,
-        segmentBytes,
-        entriesForOthers,
-        appendBytes,
-        inflight,
-        windowBytes,
-        flushOperations,
-        flushBytes,
-        flushMillis,
-        unflushedBytes,
-        barrierBytes,
-        progressMillis,
-        requestMillis,
-        probePerMille,
-        otherFragmentBytes,
-        otherRecentBytes,
-        longestValueBytes);
-  }
-
   /**
    * Returns a copy in which clients occasionally write large values, and log segments are large
    * enough to hold them.

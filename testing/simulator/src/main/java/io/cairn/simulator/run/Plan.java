@@ -219,15 +219,13 @@ public record Plan(
 
   private static Knobs knobs(List<String> words) {
     int[] all = words.stream().skip(1).mapToInt(Integer::parseInt).toArray();
-    Knobs knobs =
-        new Knobs(
-            all[0], all[1], all[2], all[3], all[4], all[5], all[6], all[7], all[8], all[9], all[10],
-            all[11], all[12], all[13], all[14]);
-    // The watch size limits are optional, because older schedule files omit them.
-    if (all.length > 16) {
-      knobs = knobs.withWatchSizes(all[15], all[16]);
+    if (all.length != 18) {
+      throw new IllegalArgumentException(
+          "the line 'knobs' needs 18 numbers, but has " + all.length);
     }
-    return all.length > 17 ? knobs.withLongValues(all[17], all[2]) : knobs;
+    return new Knobs(
+        all[0], all[1], all[2], all[3], all[4], all[5], all[6], all[7], all[8], all[9], all[10],
+        all[11], all[12], all[13], all[14], all[15], all[16], all[17]);
   }
 
   /** Parses and holds fields of the form {@code name=number}. */

@@ -40,7 +40,9 @@ final class ArchiveSimulationTest {
       absences.add(new Fault.Timed(2_500 + 2_000L * i, new Fault.Restart(1 + i % 3)));
     }
     Knobs knobs =
-        new Knobs(50, 500, 0, 10, 2_000, 4, 0, 10, 2_000, 30, 20_000, 5_000, 1_000, 3_000, 0)
+        new Knobs(
+                50, 500, 0, 10, 2_000, 4, 0, 10, 2_000, 30, 20_000, 5_000, 1_000, 3_000, 0, 1 << 19,
+                1 << 16, 0)
             .withShortLog();
     Mix mix = new Mix(EnumSet.allOf(Mix.Kind.class), 12, 10_000, Mix.LEASE_SECONDS);
 

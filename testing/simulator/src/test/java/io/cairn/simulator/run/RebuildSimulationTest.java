@@ -53,7 +53,9 @@ final class RebuildSimulationTest {
       faults.add(new Fault.Timed(at + 20, new Fault.Restart(member)));
     }
     Knobs knobs =
-        new Knobs(50, 500, 0, 10, 2_000, 4, 0, 10, 2_000, 30, 20_000, 5_000, 1_000, 3_000, 0)
+        new Knobs(
+                50, 500, 0, 10, 2_000, 4, 0, 10, 2_000, 30, 20_000, 5_000, 1_000, 3_000, 0, 1 << 19,
+                1 << 16, 0)
             .withShortLog();
     Mix mix =
         new Mix(

@@ -71,7 +71,7 @@ final class RejoinSimulationTest {
             List.of(
                 "schedule seed=1",
                 "cluster members=" + members + " clients=1 watchers=1 millis=8000",
-                "knobs 50 500 65536 10 2000 4 0 10 2000 30 20000 5000 1000 3000 0",
+                "knobs 50 500 65536 10 2000 4 0 10 2000 30 20000 5000 1000 3000 0 524288 65536 0",
                 "mix keys=12 think=20000 PUT RANGE",
                 "at 0 auto-rejoin"));
     lines.addAll(List.of(faults));

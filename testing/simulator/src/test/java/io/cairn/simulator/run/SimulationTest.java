@@ -102,8 +102,9 @@ final class SimulationTest {
       absences.add(new Fault.Timed(at + 1_500, new Fault.Restart(3)));
     }
     Knobs knobs =
-        new Knobs(50, 500, 0, 10, 2_000, 4, 0, 10, 2_000, 30, 20_000, 5_000, 1_000, 3_000, 0)
-            .withWatchSizes(1_000, 500)
+        new Knobs(
+                50, 500, 0, 10, 2_000, 4, 0, 10, 2_000, 30, 20_000, 5_000, 1_000, 3_000, 0, 1_000,
+                500, 0)
             .withShortLog();
     Mix mix =
         new Mix(
