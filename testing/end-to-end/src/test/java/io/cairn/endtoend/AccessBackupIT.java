@@ -17,8 +17,6 @@ import io.cairn.apiprotos.etcdserverpb.AuthUserAddRequest;
 import io.cairn.apiprotos.etcdserverpb.AuthUserGetRequest;
 import io.cairn.apiprotos.etcdserverpb.AuthUserGrantRoleRequest;
 import io.cairn.apiprotos.etcdserverpb.AuthUserListRequest;
-import io.cairn.apiprotos.etcdserverpb.PutRequest;
-import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,9 +48,8 @@ final class AccessBackupIT {
   void cairnHasTheUsersOfEtcd() throws Exception {
     Path backup = backup(ServerProcess.Kind.ETCD);
     Path data = folder.resolve("cairn");
-    String tool = ServerProcess.launcher().resolveSibling("cairnutl").toString();
 
-    run(tool, "snapshot", "restore", backup.toString(), "--data-dir=" + data);
+    Cairnutl.ok("snapshot", "restore", backup.toString(), "--data-dir=" + data);
 
     assertUsersAreThere(ServerProcess.Kind.CAIRN, data);
   }
@@ -66,10 +63,9 @@ final class AccessBackupIT {
   }
 
   private static void run(String... command) throws Exception {
-    ServerProcess.Ended ended =
-        ServerProcess.run(
-            null, Map.of("PATH", System.getenv("PATH"), "ETCDCTL_API", "3"), List.of(command));
-    assertThat(ended.exitCode()).as("%s", ended.lines()).isZero();
+    ServerProcess.run(
+            null, Map.of("PATH", System.getenv("PATH"), "ETCDCTL_API", "3"), List.of(command))
+        .ok();
   }
 
   /** Takes a backup of a server that has users, while logged in as one of those users. */
@@ -78,7 +74,7 @@ final class AccessBackupIT {
     try (ServerProcess server = ServerProcess.start(kind, folder.resolve("source"), CHEAP_HASHES);
         GrpcClient client = new GrpcClient(server.port())) {
       addUsers(client.auth());
-      var _ = client.login("ann", "hers").kv().put(put("/a/1"));
+      client.login("ann", "hers").putZeros("/a/1", 0);
       var _ =
           new Etcdctl("127.0.0.1:" + server.port())
               .ok("--user", "root:pw", "snapshot", "save", file.toString());
@@ -135,10 +131,9 @@ final class AccessBackupIT {
               "role a [/a/ to /a0]",
               "role empty []");
       GrpcClient ann = client.login("ann", "hers");
-      assertThat(ann.kv().range(get("/a/1")).getCount()).isEqualTo(1);
-      assertThatThrownBy(() -> ann.kv().range(get("/b"))).hasMessageContaining("permission denied");
-      assertThatThrownBy(() -> client.kv().range(get("/a/1")))
-          .hasMessageContaining("user name is empty");
+      assertThat(ann.get("/a/1").getCount()).isEqualTo(1);
+      assertThatThrownBy(() -> ann.get("/b")).hasMessageContaining("permission denied");
+      assertThatThrownBy(() -> client.get("/a/1")).hasMessageContaining("user name is empty");
       assertThatThrownBy(() -> client.login("ann", "pw"))
           .hasMessageContaining("invalid user ID or password");
     }
@@ -162,13 +157,5 @@ final class AccessBackupIT {
                   .toList());
     }
     return seen;
-  }
-
-  private static PutRequest put(String key) {
-    return PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
-  }
-
-  private static RangeRequest get(String key) {
-    return RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
   }
 }

@@ -158,8 +158,7 @@ final class BackendHistory {
     // This avoids the compact revision, whose hash changes when a member restarts.
     long at = revision - random.nextLong(Math.max(1, revision - compacted));
     if (at > compacted) {
-      HashKVResponse then =
-          client.maintenance().hashKV(HashKVRequest.newBuilder().setRevision(at).build());
+      HashKVResponse then = client.hash(at);
       seen.add("at revision %d: hash %08x".formatted(at, then.getHash()));
     }
   }

@@ -5,8 +5,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.cairn.apiprotos.etcdserverpb.PutRequest;
-import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.conformancetests.Seeds;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -108,20 +106,13 @@ final class BackendsIT {
             "--plugins-dir",
             plugins.toString())) {
       try (GrpcClient client = new GrpcClient(server.port())) {
-        var _ =
-            client
-                .kv()
-                .put(
-                    PutRequest.newBuilder()
-                        .setKey(key)
-                        .setValue(ByteString.copyFromUtf8("hello"))
-                        .build());
+        client.put(key, ByteString.copyFromUtf8("hello"));
       }
       server.stop();
       server.restart();
 
       try (GrpcClient client = new GrpcClient(server.port())) {
-        var found = client.kv().range(RangeRequest.newBuilder().setKey(key).build());
+        var found = client.get(key);
         assertThat(found.getKvs(0).getValue().toStringUtf8()).isEqualTo("hello");
       }
     }

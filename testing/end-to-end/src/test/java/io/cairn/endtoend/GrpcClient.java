@@ -1,12 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.endtoend;
 
+import com.google.protobuf.ByteString;
 import io.cairn.apiprotos.etcdserverpb.AuthGrpc;
 import io.cairn.apiprotos.etcdserverpb.AuthenticateRequest;
 import io.cairn.apiprotos.etcdserverpb.ClusterGrpc;
+import io.cairn.apiprotos.etcdserverpb.CompactionRequest;
+import io.cairn.apiprotos.etcdserverpb.DeleteRangeRequest;
+import io.cairn.apiprotos.etcdserverpb.HashKVRequest;
+import io.cairn.apiprotos.etcdserverpb.HashKVResponse;
 import io.cairn.apiprotos.etcdserverpb.KVGrpc;
+import io.cairn.apiprotos.etcdserverpb.LeaseGrantRequest;
 import io.cairn.apiprotos.etcdserverpb.LeaseGrpc;
+import io.cairn.apiprotos.etcdserverpb.LeaseRevokeRequest;
+import io.cairn.apiprotos.etcdserverpb.LeaseTimeToLiveRequest;
+import io.cairn.apiprotos.etcdserverpb.LeaseTimeToLiveResponse;
 import io.cairn.apiprotos.etcdserverpb.MaintenanceGrpc;
+import io.cairn.apiprotos.etcdserverpb.PutRequest;
+import io.cairn.apiprotos.etcdserverpb.RangeRequest;
+import io.cairn.apiprotos.etcdserverpb.RangeResponse;
 import io.cairn.apiprotos.etcdserverpb.WatchGrpc;
 import io.cairn.apiprotos.v3electionpb.ElectionGrpc;
 import io.cairn.apiprotos.v3lockpb.LockGrpc;
@@ -22,7 +34,10 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import java.util.concurrent.TimeUnit;
 
-/** A bare connection to a server, for requests that client libraries would not send. */
+/**
+ * A bare connection to a server. It has the stubs for any request, including those that client
+ * libraries would not send, and a method for each request that many tests need.
+ */
 public final class GrpcClient implements AutoCloseable {
   private static final long SECONDS_MAX = 120;
 
@@ -128,6 +143,67 @@ public final class GrpcClient implements AutoCloseable {
   public MaintenanceGrpc.MaintenanceBlockingStub maintenance(long millisMax) {
     return MaintenanceGrpc.newBlockingStub(channel)
         .withDeadlineAfter(millisMax, TimeUnit.MILLISECONDS);
+  }
+
+  /** Puts a key, and returns the new revision. */
+  public long put(ByteString key, ByteString value) {
+    var request = PutRequest.newBuilder().setKey(key).setValue(value).build();
+    return kv().put(request).getHeader().getRevision();
+  }
+
+  /** Puts a value of this many zeros, and returns the new revision. */
+  public long putZeros(String key, int bytes) {
+    return put(ByteString.copyFromUtf8(key), ByteString.copyFrom(new byte[bytes]));
+  }
+
+  /** Puts an empty value with a lease. */
+  public void attach(String key, long lease) {
+    kv().put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setLease(lease).build());
+  }
+
+  public RangeResponse get(String key) {
+    return get(ByteString.copyFromUtf8(key));
+  }
+
+  public RangeResponse get(ByteString key) {
+    return kv().range(RangeRequest.newBuilder().setKey(key).build());
+  }
+
+  public RangeResponse getAll() {
+    ByteString zero = ByteString.copyFrom(new byte[1]);
+    return kv().range(RangeRequest.newBuilder().setKey(zero).setRangeEnd(zero).build());
+  }
+
+  public void delete(String key) {
+    kv().deleteRange(DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build());
+  }
+
+  /** Compacts the history, and waits until its records are deleted. */
+  public void compact(long revision) {
+    kv().compact(CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
+  }
+
+  public HashKVResponse hash(long revision) {
+    return maintenance().hashKV(HashKVRequest.newBuilder().setRevision(revision).build());
+  }
+
+  /** Grants a lease, and returns the ID that the server has chosen. */
+  public long grant(long seconds) {
+    return lease().leaseGrant(LeaseGrantRequest.newBuilder().setTTL(seconds).build()).getID();
+  }
+
+  public void grant(long id, long seconds) {
+    lease().leaseGrant(LeaseGrantRequest.newBuilder().setID(id).setTTL(seconds).build());
+  }
+
+  public void revoke(long id) {
+    lease().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(id).build());
+  }
+
+  /** Describes a lease, with its keys. */
+  public LeaseTimeToLiveResponse timeToLive(long id) {
+    var request = LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build();
+    return lease().leaseTimeToLive(request);
   }
 
   /** Calls {@code method}, such as {@code etcdserverpb.KV/Put}, with arbitrary bytes. */

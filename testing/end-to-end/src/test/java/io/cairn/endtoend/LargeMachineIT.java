@@ -9,9 +9,6 @@ import io.cairn.apiprotos.etcdserverpb.DeleteRangeRequest;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.environment.FreePorts;
-import java.io.InputStream;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,10 +33,8 @@ final class LargeMachineIT {
     try (ServerProcess server = ServerProcess.prepare(command, port, directory.resolve("log"))) {
       server.launch();
       server.awaitReady();
-      try (GrpcClient client = new GrpcClient("127.0.0.1", port);
-          InputStream metrics =
-              URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
-        assertThat(new String(metrics.readAllBytes(), StandardCharsets.UTF_8))
+      try (GrpcClient client = new GrpcClient("127.0.0.1", port)) {
+        assertThat(Http.get(server.endpoint() + "/metrics").body())
             .contains("read-7")
             .doesNotContain("read-8");
 

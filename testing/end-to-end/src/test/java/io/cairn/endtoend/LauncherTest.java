@@ -37,7 +37,7 @@ final class LauncherTest {
 
   @Test
   void versionIsPrintedWithoutEnvironment() throws Exception {
-    var version = ServerProcess.run(null, Map.of(), List.of(LAUNCHER.toString(), "--version"));
+    var version = ServerProcess.run(List.of(LAUNCHER.toString(), "--version"));
 
     assertThat(version.exitCode()).isZero();
     assertThat(version.lines().getFirst()).isEqualTo("etcd Version: 3.7.1");
@@ -64,7 +64,7 @@ final class LauncherTest {
 
   @Test
   void serverRunsWithoutAnyEnvironment() throws Exception {
-    assertHelps(ServerProcess.run(null, Map.of(), help(LAUNCHER.toString())));
+    assertHelps(ServerProcess.run(help(LAUNCHER.toString())));
   }
 
   /** The JVM silently ignores a compile command whose method has been renamed. */
@@ -103,8 +103,8 @@ final class LauncherTest {
     Path link = Files.createSymbolicLink(scratch.resolve("link"), LAUNCHER);
     Path linkToLink = Files.createSymbolicLink(scratch.resolve("x"), Path.of("link"));
 
-    assertHelps(ServerProcess.run(null, Map.of(), help(link.toString())));
-    assertHelps(ServerProcess.run(null, Map.of(), help(linkToLink.toString())));
+    assertHelps(ServerProcess.run(help(link.toString())));
+    assertHelps(ServerProcess.run(help(linkToLink.toString())));
     assertHelps(ServerProcess.run(scratch, Map.of(), help("./x")));
   }
 
@@ -152,7 +152,7 @@ final class LauncherTest {
     Files.createSymbolicLink(java, Path.of("/bin/echo"));
     String flag = "--memory-budget=" + budget;
 
-    var ended = ServerProcess.run(null, Map.of(), List.of("/bin/sh", copy.toString(), flag));
+    var ended = ServerProcess.run(List.of("/bin/sh", copy.toString(), flag));
 
     assertThat(ended.lines()).singleElement().asString().contains(" -Xmx" + heapMegabytes + "m ");
     assertThat(Configuration.read(List.of(flag), Map.of()).resolve().memoryBytes() >> 21)

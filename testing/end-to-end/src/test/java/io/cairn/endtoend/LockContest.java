@@ -5,7 +5,6 @@ import com.google.protobuf.ByteString;
 import io.cairn.apiprotos.etcdserverpb.Compare;
 import io.cairn.apiprotos.etcdserverpb.DeleteRangeRequest;
 import io.cairn.apiprotos.etcdserverpb.LeaseGrantRequest;
-import io.cairn.apiprotos.etcdserverpb.LeaseRevokeRequest;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.apiprotos.etcdserverpb.RequestOp;
@@ -110,7 +109,7 @@ public final class LockContest {
                     .build());
     if (byLease) {
       // The lock key and the presence key are deleted in the same revision.
-      var _ = client.lease().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
+      client.revoke(lease);
     } else {
       var _ =
           client

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.cairn.apiprotos.etcdserverpb.LeaseGrantRequest;
-import io.cairn.apiprotos.etcdserverpb.LeaseRevokeRequest;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.apiprotos.v3electionpb.CampaignRequest;
@@ -85,7 +83,7 @@ final class LocksAndElectionsTest {
 
     assertThat(first.getKey().toStringUtf8()).isEqualTo("same/" + Long.toHexString(lease));
     assertThat(again.getKey()).isEqualTo(first.getKey());
-    var kv = client.kv().range(RangeRequest.newBuilder().setKey(first.getKey()).build()).getKvs(0);
+    var kv = client.get(first.getKey()).getKvs(0);
     assertThat(kv.getCreateRevision()).isEqualTo(first.getHeader().getRevision());
     assertThat(kv.getModRevision()).isEqualTo(again.getHeader().getRevision());
     assertThat(kv.getValue()).isEqualTo(owner);
@@ -119,7 +117,7 @@ final class LocksAndElectionsTest {
   void clientWithoutLeaseGetsOneThatEnds() {
     LockResponse lock = lock("leased", 0);
 
-    var kv = client.kv().range(RangeRequest.newBuilder().setKey(lock.getKey()).build()).getKvs(0);
+    var kv = client.get(lock.getKey()).getKvs(0);
 
     assertThat(lock.getKey().toStringUtf8()).isEqualTo("leased/" + Long.toHexString(kv.getLease()));
   }
@@ -170,7 +168,7 @@ final class LocksAndElectionsTest {
         CompletableFuture.supplyAsync(() -> lock("expired", lease));
     Eventually.holds("two contenders", PATIENCE, () -> contenders("expired") == 2);
 
-    var _ = client.lease().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
+    client.revoke(lease);
     var _ = client.lock().unlock(UnlockRequest.newBuilder().setKey(held.getKey()).build());
 
     assertThatThrownBy(() -> waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
@@ -252,7 +250,7 @@ final class LocksAndElectionsTest {
       // A read of few keys in memory would need no reservation.
       for (int contender = 0; contender < 300; contender++) {
         ByteString key = ByteString.copyFromUtf8("large/" + contender);
-        var _ = there.kv().put(PutRequest.newBuilder().setKey(key).build());
+        there.put(key, ByteString.EMPTY);
       }
 
       for (int observer = 0; observer < 40; observer++) {
@@ -292,7 +290,7 @@ final class LocksAndElectionsTest {
   }
 
   private long grant() {
-    return client.lease().leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build()).getID();
+    return client.grant(60);
   }
 
   private long contenders(String name) {

@@ -10,7 +10,6 @@ import io.cairn.apiprotos.etcdserverpb.TxnRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -103,14 +102,14 @@ final class MigrateToolIT {
   }
 
   private List<String> command(String from, String to) {
-    String tool = ServerProcess.launcher().resolveSibling("cairnutl").toString();
+    String tool = Cairnutl.PROGRAM;
     return List.of(tool, "migrate", "--data-dir", data.toString(), "--from", from, "--to", to);
   }
 
   private ServerProcess.Ended migrate(String from, String to, String... more) throws Exception {
     List<String> command = new ArrayList<>(command(from, to));
     command.addAll(List.of(more));
-    return ServerProcess.run(null, Map.of(), command);
+    return ServerProcess.run(command);
   }
 
   /** Writes enough rows that the test has time to kill a migration in progress. */

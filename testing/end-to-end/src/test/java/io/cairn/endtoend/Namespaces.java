@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 
 /** Private mount and PID namespaces for a test. Many containers deny them even to root. */
 public final class Namespaces {
@@ -18,8 +17,7 @@ public final class Namespaces {
   public static void assumePermitted() throws Exception {
     assumeThat(Files.isExecutable(Path.of(UNSHARE))).as("unshare is installed").isTrue();
     ServerProcess.Ended tried =
-        ServerProcess.run(
-            null, Map.of(), List.of(UNSHARE, "--mount", "--pid", "--fork", "/bin/true"));
+        ServerProcess.run(List.of(UNSHARE, "--mount", "--pid", "--fork", "/bin/true"));
     assumeThat(tried.exitCode()).as("status of unshare: %s", tried.lines()).isZero();
   }
 }

@@ -3,15 +3,12 @@ package io.cairn.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
-import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,18 +32,18 @@ final class ProcessLimitsTest {
     try (ServerProcess server = ServerProcess.startWithin("ulimit -n " + OPEN_FILES, scratch);
         GrpcClient early = new GrpcClient(server.port());
         GrpcClient late = new GrpcClient(server.port())) {
-      put(early, 1);
+      early.putZeros("k", 1);
       for (int i = 0; i < OPEN_FILES; i++) {
         idle.add(new Socket(InetAddress.getLoopbackAddress(), server.port()));
       }
 
       for (int i = 0; i < LARGE_PUTS; i++) {
-        put(early, VALUE_BYTES);
+        early.putZeros("k", VALUE_BYTES);
       }
 
       assertThat(server.logLines()).filteredOn(line -> line.contains("LimitNOFILE")).hasSize(1);
       close(idle);
-      put(late, 1);
+      late.putZeros("k", 1);
     } finally {
       close(idle);
     }
@@ -58,25 +55,12 @@ final class ProcessLimitsTest {
     for (int files : List.of(20, 200)) {
       var ended =
           ServerProcess.run(
-              null,
-              Map.of(),
               List.of("/bin/sh", "-c", "ulimit -n " + files + " && exec \"$0\"", launcher));
 
       assertThat(ended.exitCode()).isEqualTo(1);
       assertThat(ended.lines().getLast())
           .contains("the limit of open files is " + files, "LimitNOFILE=");
     }
-  }
-
-  private static void put(GrpcClient client, int bytes) {
-    var _ =
-        client
-            .kv()
-            .put(
-                PutRequest.newBuilder()
-                    .setKey(ByteString.copyFromUtf8("k"))
-                    .setValue(ByteString.copyFrom(new byte[bytes]))
-                    .build());
   }
 
   private static void close(List<Socket> sockets) throws IOException {

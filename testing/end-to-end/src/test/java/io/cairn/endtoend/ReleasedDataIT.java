@@ -4,12 +4,10 @@ package io.cairn.endtoend;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
 import io.cairn.apiprotos.etcdserverpb.AuthUserListRequest;
 import io.cairn.apiprotos.etcdserverpb.HashKVRequest;
 import io.cairn.apiprotos.etcdserverpb.HashKVResponse;
 import io.cairn.apiprotos.etcdserverpb.LeaseLeasesRequest;
-import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.apiprotos.etcdserverpb.ResponseHeader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,10 +67,8 @@ final class ReleasedDataIT {
   void backupRestoresItsContent(Written written) throws Exception {
     run("xz", "-d", Files.copy(written.backup(), directory.resolve("backup.xz")).toString());
     Path data = directory.resolve("data");
-    String tool = ServerProcess.launcher().resolveSibling("cairnutl").toString();
 
-    run(
-        tool,
+    Cairnutl.ok(
         "snapshot",
         "restore",
         directory.resolve("backup").toString(),
@@ -100,13 +96,12 @@ final class ReleasedDataIT {
 
   private static String contentOf(GrpcClient client) {
     HashKVResponse hash = client.maintenance().hashKV(HashKVRequest.getDefaultInstance());
-    RangeRequest all = get("\0").toBuilder().setRangeEnd(ByteString.copyFromUtf8("\0")).build();
     return "%d, %d, %d, %d, %x"
         .formatted(
             hash.getHeader().getRevision(),
             hash.getCompactRevision(),
             Integer.toUnsignedLong(hash.getHash()),
-            client.kv().range(all).getKvsCount(),
+            client.getAll().getKvsCount(),
             client
                 .lease()
                 .leaseLeases(LeaseLeasesRequest.getDefaultInstance())
@@ -117,21 +112,14 @@ final class ReleasedDataIT {
   private static void assertUsers(GrpcClient root, GrpcClient app) {
     assertThat(root.auth().userList(AuthUserListRequest.getDefaultInstance()).getUsersList())
         .containsExactly("app", "robot", "root");
-    assertThat(app.kv().range(get("/app/001")).getCount()).isOne();
-    assertThat(app.kv().range(get("/other")).getCount()).isOne();
+    assertThat(app.get("/app/001").getCount()).isOne();
+    assertThat(app.get("/other").getCount()).isOne();
     assertThatThrownBy(() -> app.kv().put(SeenState.put("/other")))
         .hasMessageContaining("permission denied");
-    assertThatThrownBy(() -> app.kv().range(get("/large")))
-        .hasMessageContaining("permission denied");
-  }
-
-  private static RangeRequest get(String key) {
-    return RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
+    assertThatThrownBy(() -> app.get("/large")).hasMessageContaining("permission denied");
   }
 
   private static void run(String... command) throws Exception {
-    ServerProcess.Ended ended =
-        ServerProcess.run(null, Map.of("PATH", System.getenv("PATH")), List.of(command));
-    assertThat(ended.exitCode()).as("%s", ended.lines()).isZero();
+    ServerProcess.run(null, Map.of("PATH", System.getenv("PATH")), List.of(command)).ok();
   }
 }

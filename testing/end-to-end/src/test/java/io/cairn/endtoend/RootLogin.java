@@ -2,13 +2,9 @@
 package io.cairn.endtoend;
 
 import io.cairn.apiprotos.etcdserverpb.AuthEnableRequest;
-import io.cairn.apiprotos.etcdserverpb.AuthGrpc;
 import io.cairn.apiprotos.etcdserverpb.AuthRoleAddRequest;
 import io.cairn.apiprotos.etcdserverpb.AuthUserAddRequest;
 import io.cairn.apiprotos.etcdserverpb.AuthUserGrantRoleRequest;
-import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
-import java.util.concurrent.TimeUnit;
 
 /** Enables authentication with the user root. */
 public final class RootLogin {
@@ -21,10 +17,8 @@ public final class RootLogin {
    * Enables authentication on the server at this loopback port. The connection does not use TLS.
    */
   public static void enable(int port) {
-    ManagedChannel channel =
-        NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
-    try {
-      var auth = AuthGrpc.newBlockingStub(channel).withDeadlineAfter(2, TimeUnit.MINUTES);
+    try (GrpcClient client = new GrpcClient(port)) {
+      var auth = client.auth();
       var _ =
           auth.userAdd(
               AuthUserAddRequest.newBuilder().setName("root").setPassword(PASSWORD).build());
@@ -33,8 +27,6 @@ public final class RootLogin {
           auth.userGrantRole(
               AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build());
       var _ = auth.authEnable(AuthEnableRequest.getDefaultInstance());
-    } finally {
-      channel.shutdownNow();
     }
   }
 }

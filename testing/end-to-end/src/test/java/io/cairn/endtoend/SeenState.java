@@ -2,12 +2,8 @@
 package io.cairn.endtoend;
 
 import com.google.protobuf.ByteString;
-import io.cairn.apiprotos.etcdserverpb.CompactionRequest;
-import io.cairn.apiprotos.etcdserverpb.DeleteRangeRequest;
 import io.cairn.apiprotos.etcdserverpb.HashKVRequest;
 import io.cairn.apiprotos.etcdserverpb.HashKVResponse;
-import io.cairn.apiprotos.etcdserverpb.LeaseGrantRequest;
-import io.cairn.apiprotos.etcdserverpb.LeaseTimeToLiveRequest;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeResponse;
@@ -37,17 +33,12 @@ public final class SeenState {
    */
   public static void fill(GrpcClient client, int requests, boolean compacts) {
     SplittableRandom random = new SplittableRandom(1);
-    var _ =
-        client.lease().leaseGrant(LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(600).build());
+    client.grant(LEASE, 600);
     for (int i = 0; i < requests; i++) {
       String key = "key-" + random.nextInt(KEYS);
       switch (random.nextInt(5)) {
         case 0 -> {
-          var _ =
-              client
-                  .kv()
-                  .deleteRange(
-                      DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build());
+          client.delete(key);
         }
         case 1 -> {
           var _ = client.kv().put(put(key).toBuilder().setLease(LEASE).build());
@@ -67,14 +58,7 @@ public final class SeenState {
         }
       }
       if (compacts && i == requests * 2 / 3) {
-        var _ =
-            client
-                .kv()
-                .compact(
-                    CompactionRequest.newBuilder()
-                        .setRevision(requests / 3)
-                        .setPhysical(true)
-                        .build());
+        client.compact(requests / 3);
       }
     }
   }
@@ -95,10 +79,7 @@ public final class SeenState {
     long floor = Math.max(1, now.getCompactRevision());
     seen.add("latest %d with hash %08x, floor %d".formatted(latest, now.getHash(), floor));
     for (long at = floor; at <= latest; at += 1 + (latest - floor) / 10) {
-      HashKVResponse hash =
-          client
-              .maintenance()
-              .hashKV(HashKVRequest.newBuilder().setRevision(Math.min(at + 1, latest)).build());
+      HashKVResponse hash = client.hash(Math.min(at + 1, latest));
       RangeResponse all =
           client
               .kv()
@@ -111,11 +92,7 @@ public final class SeenState {
       seen.add(
           "at %d: hash %08x, keys %08x".formatted(at, hash.getHash(), all.getKvsList().hashCode()));
     }
-    var lease =
-        client
-            .lease()
-            .leaseTimeToLive(
-                LeaseTimeToLiveRequest.newBuilder().setID(LEASE).setKeys(true).build());
+    var lease = client.timeToLive(LEASE);
     seen.add(
         "lease of %d s with %s"
             .formatted(

@@ -44,7 +44,15 @@ public final class ServerProcess implements AutoCloseable {
    *
    * @param lines its output
    */
-  public record Ended(int exitCode, List<String> lines) {}
+  public record Ended(int exitCode, List<String> lines) {
+    /** Returns the output of a process that must have succeeded. */
+    public List<String> ok() {
+      if (exitCode != 0) {
+        throw new AssertionError("exit code " + exitCode + ":\n" + String.join("\n", lines));
+      }
+      return lines;
+    }
+  }
 
   private final List<String> command;
   private final int port;
@@ -105,7 +113,12 @@ public final class ServerProcess implements AutoCloseable {
 
   /** Launches a server that is expected to fail at startup, and waits until it exits. */
   static Ended startInVain(Path dataDir, String... more) throws Exception {
-    return run(null, Map.of(), command(Kind.CAIRN, "m1", dataDir, FreePorts.next(), more));
+    return run(command(Kind.CAIRN, "m1", dataDir, FreePorts.next(), more));
+  }
+
+  /** Runs a command with an empty environment, and waits until it exits. */
+  public static Ended run(List<String> command) throws Exception {
+    return run(null, Map.of(), command);
   }
 
   /**

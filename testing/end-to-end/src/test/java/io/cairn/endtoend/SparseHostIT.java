@@ -4,10 +4,8 @@ package io.cairn.endtoend;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.environment.FreePorts;
-import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +22,6 @@ final class SparseHostIT {
     Namespaces.assumePermitted();
     int port = FreePorts.next();
     var member = ServerProcess.command(ServerProcess.Kind.CAIRN, "m1", scratch.resolve("d"), port);
-    String tool = ServerProcess.launcher().resolveSibling("cairnutl").toString();
 
     try (var server = ServerProcess.prepare(under(mount, member), port, scratch.resolve("log"))) {
       server.restart();
@@ -33,11 +30,10 @@ final class SparseHostIT {
       server.restart();
 
       assertThat(new Etcdctl(server.endpoint()).ok("get", "key")).contains("value");
-      try (var metrics = URI.create(server.endpoint() + "/metrics").toURL().openStream()) {
-        assertThat(metrics.readAllBytes()).asString().contains("etcd_server_has_leader 1");
-      }
+      assertThat(Http.ok(Http.get(server.endpoint() + "/metrics")))
+          .contains("etcd_server_has_leader 1");
     }
-    assertThat(ServerProcess.run(null, Map.of(), under(mount, List.of(tool, "version"))).exitCode())
+    assertThat(ServerProcess.run(under(mount, List.of(Cairnutl.PROGRAM, "version"))).exitCode())
         .isZero();
   }
 

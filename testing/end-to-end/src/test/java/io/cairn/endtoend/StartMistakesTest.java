@@ -3,8 +3,6 @@ package io.cairn.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
-import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.environment.FreePorts;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -14,7 +12,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -36,9 +33,7 @@ final class StartMistakesTest {
 
   @Test
   void unknownFlagIsNamed() throws Exception {
-    var ended =
-        ServerProcess.run(
-            null, Map.of(), List.of(ServerProcess.launcher().toString(), "--frobnicate=1"));
+    var ended = ServerProcess.run(List.of(ServerProcess.launcher().toString(), "--frobnicate=1"));
 
     assertThat(ended.exitCode()).isEqualTo(2);
     assertThat(ended.lines().getFirst()).isEqualTo("flag provided but not defined: -frobnicate");
@@ -68,7 +63,7 @@ final class StartMistakesTest {
     command.addAll(
         ServerProcess.command(ServerProcess.Kind.CAIRN, "m1", dataDir, FreePorts.next()));
 
-    var ended = ServerProcess.run(null, Map.of(), command);
+    var ended = ServerProcess.run(command);
 
     assertThat(lastWords(ended)).contains("'" + dataDir + "'", "permission denied");
   }
@@ -148,7 +143,7 @@ final class StartMistakesTest {
       var ended = ServerProcess.startInVain(scratch);
 
       assertThat(lastWords(ended)).contains("'" + scratch, "is in use by another process");
-      assertThat(client.kv().put(put("after")).getHeader().getRevision()).isEqualTo(2);
+      assertThat(client.putZeros("after", 0)).isEqualTo(2);
     }
   }
 
@@ -185,7 +180,7 @@ final class StartMistakesTest {
     try (ServerProcess server = ServerProcess.start(ServerProcess.Kind.CAIRN, scratch);
         GrpcClient client = new GrpcClient(server.port())) {
       for (String key : List.of("before", "here-it-happens", "after")) {
-        var _ = client.kv().put(put(key));
+        client.putZeros(key, 0);
       }
       assertThat(server.stop()).isEqualTo(SIGTERM_EXIT);
     }
@@ -225,9 +220,5 @@ final class StartMistakesTest {
     content[at] ^= 1;
     Files.write(file, content);
     return at;
-  }
-
-  private static PutRequest put(String key) {
-    return PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
   }
 }

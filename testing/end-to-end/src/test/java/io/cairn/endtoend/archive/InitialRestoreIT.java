@@ -6,15 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.distribution.EmbeddedServer;
 import io.cairn.distribution.StartException;
+import io.cairn.endtoend.Cairnutl;
 import io.cairn.endtoend.Concurrent;
 import io.cairn.endtoend.Eventually;
-import io.cairn.endtoend.ServerProcess;
 import io.cairn.endtoend.monitoring.MetricsPage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,17 +32,7 @@ final class InitialRestoreIT {
     assertThatThrownBy(() -> start("a", restore)).hasMessageContaining("--initial-restore");
     try (EmbeddedServer original = start("original")) {
       original.client().put("key", "saved");
-      var saved =
-          ServerProcess.run(
-              null,
-              Map.of(),
-              List.of(
-                  ServerProcess.launcher() + "utl",
-                  "snapshot",
-                  "save",
-                  file.toString(),
-                  "--endpoints=" + original.clientUrl()));
-      assertThat(saved.exitCode()).as("%s", saved).isZero();
+      Cairnutl.ok("snapshot", "save", file.toString(), "--endpoints=" + original.clientUrl());
     }
     // An interrupted attempt has left this behind.
     Files.createDirectories(directory.resolve("a/restoring/member/engine-1"));

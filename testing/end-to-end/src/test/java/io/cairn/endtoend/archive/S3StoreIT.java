@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.conformancetests.archive.ArchiveConformance;
 import io.cairn.conformancetests.archive.ArchiveFixture;
+import io.cairn.endtoend.Cairnutl;
 import io.cairn.endtoend.ServerProcess;
 import io.cairn.spi.archive.ObjectStore;
 import io.cairn.spi.store.Bytes;
@@ -87,10 +88,9 @@ final class S3StoreIT extends ArchiveConformance {
 
   @Test
   void toolTrustsTheCasOfTheSystem() throws Exception {
-    String tool = ServerProcess.launcher().resolveSibling("cairnutl").toString();
     List<String> command =
         Stream.concat(
-                Stream.of(tool, "archive", "list", "--archive-url=" + ROOT + "system"),
+                Stream.of(Cairnutl.PROGRAM, "archive", "list", "--archive-url=" + ROOT + "system"),
                 server.tlsFlags().stream().filter(flag -> !flag.contains("-ca-file=")))
             .toList();
     Map<String, String> environment = new HashMap<>(Map.of("AWS_EC2_METADATA_DISABLED", "true"));

@@ -5,12 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.google.protobuf.ByteString;
-import io.cairn.apiprotos.etcdserverpb.HashKVRequest;
-import io.cairn.apiprotos.etcdserverpb.LeaseGrantRequest;
 import io.cairn.apiprotos.etcdserverpb.LeaseLeasesRequest;
 import io.cairn.apiprotos.etcdserverpb.LeaseStatus;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.PutResponse;
+import io.cairn.endtoend.Cairnutl;
 import io.cairn.endtoend.Etcdctl;
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.ServerProcess;
@@ -30,7 +29,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,11 +70,7 @@ final class ArchiveIT {
     try (Cluster cluster =
         Cluster.start("archive", BACKENDS.size(), folder, archive.toArray(String[]::new))) {
       ClusterMember first = cluster.members().getFirst();
-      var _ =
-          first
-              .client()
-              .lease()
-              .leaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(3600).build());
+      first.client().grant(7, 3600);
       Eventually.holds(
           "the archive has a base",
           Duration.ofMinutes(2),
@@ -91,7 +86,7 @@ final class ArchiveIT {
       former.start();
       killUnderLoad(cluster);
 
-      String verified = String.join("\n", tool("verify", "-w", "fields"));
+      String verified = String.join("\n", Cairnutl.run(tool("verify", "-w", "fields")).ok());
       long revision = number(verified, "Hash revision");
       Map.Entry<Long, Long> firstLost = acknowledgedNanos.higherEntry(revision);
       long lostMillis =
@@ -187,12 +182,7 @@ final class ArchiveIT {
   }
 
   private static long hash(ClusterMember member, long revision) {
-    return Integer.toUnsignedLong(
-        member
-            .client()
-            .maintenance()
-            .hashKV(HashKVRequest.newBuilder().setRevision(revision).build())
-            .getHash());
+    return Integer.toUnsignedLong(member.client().hash(revision).getHash());
   }
 
   private static long number(String fields, String name) {
@@ -205,28 +195,14 @@ final class ArchiveIT {
       throws Exception {
     member.wipe();
     member.flags("--backend", backend);
-    var _ =
-        tool(
-            "restore",
-            "--to-revision=" + revision,
-            "--bump-revision=0",
-            "--name=" + member.name(),
-            "--data-dir=" + member.dataDir(),
-            "--backend=" + backend,
-            "--initial-advertise-peer-urls=" + member.peerUrl(),
-            cluster.members().stream()
-                .map(each -> each.name() + "=" + each.peerUrl())
-                .collect(Collectors.joining(",", "--initial-cluster=", "")));
+    member.restore(
+        cluster.members(),
+        tool("restore", "--to-revision=" + revision, "--bump-revision=0", "--backend=" + backend));
   }
 
-  private List<String> tool(String... arguments) throws Exception {
-    List<String> command = new ArrayList<>();
-    command.add(ServerProcess.launcher().resolveSibling("cairnutl").toString());
-    command.add("archive");
-    command.addAll(List.of(arguments));
-    command.addAll(archive);
-    ServerProcess.Ended ended = ServerProcess.run(null, Map.of(), command);
-    assertThat(ended.exitCode()).as("%s", ended.lines()).isZero();
-    return ended.lines();
+  private List<String> tool(String... arguments) {
+    return Stream.of(List.of("archive"), List.of(arguments), archive)
+        .flatMap(List::stream)
+        .toList();
   }
 }

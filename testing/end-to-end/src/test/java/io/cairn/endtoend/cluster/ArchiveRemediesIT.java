@@ -4,11 +4,10 @@ package io.cairn.endtoend.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.cairn.apiprotos.etcdserverpb.PutRequest;
-import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeResponse;
 import io.cairn.archive.format.ArchiveKeys;
 import io.cairn.archive.format.Timeline;
+import io.cairn.endtoend.Cairnutl;
 import io.cairn.endtoend.Concurrent;
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.ServerProcess;
@@ -95,7 +94,7 @@ final class ArchiveRemediesIT {
     member.removeFlag("--archive-key-file=" + key);
     restart(member);
     write(member);
-    awaitLog(member, "has no --archive-key-file");
+    member.awaitLogged("has no --archive-key-file");
     Instant between = Instant.ofEpochMilli(System.currentTimeMillis());
     write(member);
     restart(member, "--archive-key-file=" + key);
@@ -106,7 +105,7 @@ final class ArchiveRemediesIT {
   private void loseKeyAndAcceptThat(ClusterMember member, Path key) throws Exception {
     Files.writeString(key, "6".repeat(64));
     restart(member);
-    awaitLog(member, "not in this member's --archive-key-file");
+    member.awaitLogged("not in this member's --archive-key-file");
     restart(member, "--archive-accept-key-loss");
     writeAndArchive(member);
   }
@@ -125,7 +124,7 @@ final class ArchiveRemediesIT {
     member.flags("--archive-accept-key-loss=false");
     member.start();
 
-    RangeResponse restored = readAll(member);
+    RangeResponse restored = member.client().getAll();
     assertThat(restored.getKvsList())
         .isNotEmpty()
         .isEqualTo(Objects.requireNonNull(states.get(revision)).getKvsList());
@@ -140,21 +139,10 @@ final class ArchiveRemediesIT {
     member.start();
   }
 
-  private static void awaitLog(ClusterMember member, String text) throws Exception {
-    Eventually.holds(
-        "the log says " + text, Cluster.PATIENCE, () -> member.process().log().contains(text));
-  }
-
   private void write(ClusterMember member) {
     ByteString name = ByteString.copyFromUtf8("key-" + states.size());
-    highestRevision =
-        member
-            .client()
-            .kv()
-            .put(PutRequest.newBuilder().setKey(name).setValue(name).build())
-            .getHeader()
-            .getRevision();
-    states.put(highestRevision, readAll(member));
+    highestRevision = member.client().put(name, name);
+    states.put(highestRevision, member.client().getAll());
   }
 
   private void writeAndArchive(ClusterMember member) throws Exception {
@@ -165,14 +153,6 @@ final class ArchiveRemediesIT {
         () ->
             MetricsPage.at(URI.create(member.endpoint())).sum("cairn_archive_revision")
                 == highestRevision);
-  }
-
-  private static RangeResponse readAll(ClusterMember member) {
-    ByteString all = ByteString.copyFromUtf8("\0");
-    return member
-        .client()
-        .kv()
-        .range(RangeRequest.newBuilder().setKey(all).setRangeEnd(all).build());
   }
 
   private static long revisionAfter(String words, String message) {
@@ -193,14 +173,9 @@ final class ArchiveRemediesIT {
   }
 
   private ServerProcess.Ended restore(String... options) throws Exception {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                ServerProcess.launcher().resolveSibling("cairnutl").toString(),
-                "archive",
-                "restore"));
+    List<String> command = new ArrayList<>(List.of("archive", "restore"));
     command.addAll(List.of(options));
     command.addAll(archive);
-    return ServerProcess.run(null, Map.of(), command);
+    return Cairnutl.run(command);
   }
 }

@@ -2,8 +2,6 @@
 package io.cairn.endtoend.cluster;
 
 import com.google.protobuf.ByteString;
-import io.cairn.apiprotos.etcdserverpb.HashKVRequest;
-import io.cairn.apiprotos.etcdserverpb.HashKVResponse;
 import io.cairn.apiprotos.etcdserverpb.Member;
 import io.cairn.apiprotos.etcdserverpb.MemberAddRequest;
 import io.cairn.apiprotos.etcdserverpb.MemberListRequest;
@@ -93,12 +91,16 @@ final class Cluster implements AutoCloseable {
     for (int i = 0; i < members; i++) {
       cluster.members.add(cluster.prepareMember());
     }
-    String all =
-        cluster.members.stream()
-            .map(member -> member.name() + "=" + member.peerUrl())
-            .collect(Collectors.joining(","));
+    String all = initialCluster(cluster.members);
     cluster.members.forEach(member -> member.cluster(all, false));
     return cluster;
+  }
+
+  /** Returns the value of {@code --initial-cluster}. */
+  static String initialCluster(List<ClusterMember> founders) {
+    return founders.stream()
+        .map(member -> member.name() + "=" + member.peerUrl())
+        .collect(Collectors.joining(","));
   }
 
   /** Creates and starts a cluster, and waits until it serves clients. */
@@ -249,10 +251,8 @@ final class Cluster implements AutoCloseable {
     long revision = write(PATIENCE, members);
     awaitAgreement();
     Map<String, Integer> hashes = new LinkedHashMap<>();
-    HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
     for (ClusterMember member : members) {
-      HashKVResponse hash = member.client().maintenance().hashKV(request);
-      hashes.put(member.name(), hash.getHash());
+      hashes.put(member.name(), member.client().hash(revision).getHash());
     }
     return hashes;
   }

@@ -4,15 +4,10 @@ package io.cairn.endtoend.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.cairn.apiprotos.etcdserverpb.LeaseGrantRequest;
 import io.cairn.apiprotos.etcdserverpb.LeaseKeepAliveRequest;
 import io.cairn.apiprotos.etcdserverpb.LeaseKeepAliveResponse;
 import io.cairn.apiprotos.etcdserverpb.LeaseLeasesRequest;
-import io.cairn.apiprotos.etcdserverpb.LeaseRevokeRequest;
 import io.cairn.apiprotos.etcdserverpb.LeaseStatus;
-import io.cairn.apiprotos.etcdserverpb.LeaseTimeToLiveRequest;
-import io.cairn.apiprotos.etcdserverpb.PutRequest;
-import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.apiprotos.etcdserverpb.WatchCreateRequest;
 import io.cairn.apiprotos.etcdserverpb.WatchResponse;
 import io.cairn.apiprotos.mvccpb.Event;
@@ -54,27 +49,22 @@ final class ClusterLeaseIT {
 
   @Test
   void leaseIsKnownToAllMembersAndGoesEverywhereAtOnce() throws Exception {
-    long lease = grant(cluster.follower(), 600);
-    attach(cluster.leader(), "all/a", lease);
-    attach(cluster.follower(), "all/b", lease);
+    long lease = cluster.follower().client().grant(600);
+    cluster.leader().client().attach("all/a", lease);
+    cluster.follower().client().attach("all/b", lease);
     cluster.awaitAgreement();
 
     for (ClusterMember member : cluster.members()) {
       var leases = member.client().lease().leaseLeases(LeaseLeasesRequest.getDefaultInstance());
       assertThat(leases.getLeasesList()).extracting(LeaseStatus::getID).contains(lease);
-      var left = member.client().lease().leaseTimeToLive(timeToLive(lease));
+      var left = member.client().timeToLive(lease);
       assertThat(left.getGrantedTTL()).isEqualTo(600);
       assertThat(left.getTTL()).isBetween(500L, 600L);
       assertThat(left.getKeysCount()).isEqualTo(2);
       assertThat(keepAlive(member.client(), lease).getTTL()).isEqualTo(600);
     }
 
-    var _ =
-        cluster
-            .follower()
-            .client()
-            .lease()
-            .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
+    cluster.follower().client().revoke(lease);
     cluster.awaitAgreement();
     for (ClusterMember member : cluster.members()) {
       assertThat(exists(member, "all/a")).isFalse();
@@ -86,8 +76,8 @@ final class ClusterLeaseIT {
   @Test
   void leaseThatIsKeptAliveOutlivesLeadersAndThenEnds() throws Exception {
     String key = "kept";
-    long lease = grant(cluster.leader(), TTL);
-    attach(cluster.leader(), key, lease);
+    long lease = cluster.leader().client().grant(TTL);
+    cluster.leader().client().attach(key, lease);
     long promised = System.nanoTime();
     for (int kill = 0; kill < 2; kill++) {
       ClusterMember leader = cluster.leader();
@@ -114,8 +104,8 @@ final class ClusterLeaseIT {
     ClusterMember leader = cluster.leader();
     ClusterMember witness = cluster.without(leader).getFirst();
     long begun = System.nanoTime();
-    long lease = grant(leader, TTL);
-    attach(leader, key, lease);
+    long lease = leader.client().grant(TTL);
+    leader.client().attach(key, lease);
 
     leader.kill();
 
@@ -212,32 +202,7 @@ final class ClusterLeaseIT {
         });
   }
 
-  private static long grant(ClusterMember member, long seconds) {
-    return member
-        .client()
-        .lease()
-        .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(seconds).build())
-        .getID();
-  }
-
-  private static void attach(ClusterMember member, String key, long lease) {
-    var _ =
-        member
-            .client()
-            .kv()
-            .put(
-                PutRequest.newBuilder()
-                    .setKey(ByteString.copyFromUtf8(key))
-                    .setLease(lease)
-                    .build());
-  }
-
   private static boolean exists(ClusterMember member, String key) {
-    var request = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
-    return member.client().kv().range(request).getCount() > 0;
-  }
-
-  private static LeaseTimeToLiveRequest timeToLive(long lease) {
-    return LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build();
+    return member.client().get(key).getCount() > 0;
   }
 }

@@ -3,14 +3,11 @@ package io.cairn.endtoend.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
-import io.cairn.apiprotos.etcdserverpb.PutRequest;
+import io.cairn.endtoend.Cairnutl;
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.FullyOptimized;
-import io.cairn.endtoend.ServerProcess;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,14 +20,7 @@ final class ClusterLoadIT {
     try (Cluster cluster = Cluster.start("load", 3, folder)) {
       List<ClusterMember> running = List.copyOf(cluster.members());
       for (ClusterMember member : running) {
-        var _ =
-            member
-                .client()
-                .kv()
-                .put(
-                    PutRequest.newBuilder()
-                        .setKey(ByteString.copyFromUtf8("/counted/key"))
-                        .build());
+        member.client().putZeros("/counted/key", 0);
       }
       ClusterMember gone = cluster.follower();
       List<ClusterMember> others = cluster.without(gone);
@@ -59,14 +49,6 @@ final class ClusterLoadIT {
   private static String top(ClusterMember member) throws Exception {
     return String.join(
         "\n",
-        ServerProcess.run(
-                null,
-                Map.of(),
-                List.of(
-                    ServerProcess.launcher().resolveSibling("cairnutl").toString(),
-                    "top",
-                    "--last=5m",
-                    "--endpoints=" + member.endpoint()))
-            .lines());
+        Cairnutl.run(List.of("top", "--last=5m", "--endpoints=" + member.endpoint())).lines());
   }
 }

@@ -3,6 +3,9 @@ package io.cairn.endtoend.cluster;
 
 import io.cairn.apiprotos.etcdserverpb.StatusRequest;
 import io.cairn.apiprotos.etcdserverpb.StatusResponse;
+import io.cairn.conformancetests.internal.Scratch;
+import io.cairn.endtoend.Cairnutl;
+import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.GrpcClient;
 import io.cairn.endtoend.ServerProcess;
 import io.cairn.environment.FreePorts;
@@ -14,9 +17,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** A cluster member: a process with its own address, its data directory, and a dedicated client. */
 final class ClusterMember implements AutoCloseable {
@@ -192,6 +193,30 @@ final class ClusterMember implements AutoCloseable {
     return process.isRunning() && !paused;
   }
 
+  /** Whether the latest process has logged this text in one of its last lines. */
+  boolean hasLogged(String text) {
+    return process.logLines().stream().anyMatch(line -> line.contains(text));
+  }
+
+  void awaitLogged(String text) throws Exception {
+    Eventually.holds(
+        "'" + text + "' in the log of " + name, Cluster.PATIENCE, () -> hasLogged(text));
+  }
+
+  /**
+   * Runs a command of {@code cairnutl} that restores this member as one of {@code founders}, and
+   * returns its output.
+   */
+  List<String> restore(List<ClusterMember> founders, List<String> command) throws Exception {
+    return Cairnutl.run(
+            command,
+            "--name=" + name,
+            "--data-dir=" + dataDir,
+            "--initial-advertise-peer-urls=" + peerUrl,
+            "--initial-cluster=" + Cluster.initialCluster(founders))
+        .ok();
+  }
+
   StatusResponse status() {
     return client.maintenance(STATUS_MILLIS_MAX).status(StatusRequest.getDefaultInstance());
   }
@@ -208,27 +233,14 @@ final class ClusterMember implements AutoCloseable {
 
   /** Deletes a directory with its content, if it exists. */
   static void deleteTree(Path directory) throws IOException {
-    if (!Files.exists(directory)) {
-      return;
-    }
-    List<Path> all;
-    try (Stream<Path> paths = Files.walk(directory)) {
-      all = paths.sorted(Comparator.reverseOrder()).toList();
-    }
-    for (Path path : all) {
-      Files.delete(path);
+    if (Files.exists(directory)) {
+      Scratch.delete(directory);
     }
   }
 
   /** Copies the member's data. The member must be stopped. */
   void copyData(Path to) throws IOException {
-    List<Path> all;
-    try (Stream<Path> paths = Files.walk(dataDir)) {
-      all = paths.toList();
-    }
-    for (Path path : all) {
-      Files.copy(path, to.resolve(dataDir.relativize(path)));
-    }
+    var _ = Scratch.copy(dataDir, to);
   }
 
   @Override

@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.google.protobuf.ByteString;
-import io.cairn.apiprotos.etcdserverpb.LeaseGrantRequest;
-import io.cairn.apiprotos.etcdserverpb.LeaseTimeToLiveRequest;
-import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.ServerProcess;
 import io.cairn.endtoend.ledger.History;
@@ -78,7 +75,8 @@ final class DisasterIT {
       var _ = cluster.write(Cluster.PATIENCE, cluster.members());
       ClusterMember late = cluster.follower();
       List<String> others = cluster.without(late).stream().map(ClusterMember::name).toList();
-      long lease = grant(late);
+      long lease = late.client().grant(600);
+      late.client().attach("leased", lease);
       try (ResumingWatcher watcher = new ResumingWatcher(() -> List.of(late.client()), 0)) {
         cluster.links().between(List.of(late.name()), others, new Link.Rule.Broken());
         Cluster.fill(Eventually.find("a leader", Cluster.PATIENCE, cluster::findLeader), writes);
@@ -98,7 +96,7 @@ final class DisasterIT {
                 cluster.leader().client(), cluster.write(Cluster.PATIENCE, cluster.members()));
         watcher.finish(history.latest(), Cluster.PATIENCE);
         assertThat(watcher.violations(history)).as("what a watcher there has seen").isEmpty();
-        assertThat(late.client().lease().leaseTimeToLive(timeToLive(lease)).getKeysList())
+        assertThat(late.client().timeToLive(lease).getKeysList())
             .containsExactly(ByteString.copyFromUtf8("leased"));
       }
 
@@ -115,21 +113,5 @@ final class DisasterIT {
     var ended = member.process().awaitEnd(END_SECONDS_MAX);
     assertThat(ended.exitCode()).isNotZero();
     return String.join("\n", ended.lines());
-  }
-
-  private static long grant(ClusterMember member) {
-    long lease =
-        member
-            .client()
-            .lease()
-            .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build())
-            .getID();
-    ByteString key = ByteString.copyFromUtf8("leased");
-    var _ = member.client().kv().put(PutRequest.newBuilder().setKey(key).setLease(lease).build());
-    return lease;
-  }
-
-  private static LeaseTimeToLiveRequest timeToLive(long lease) {
-    return LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build();
   }
 }

@@ -8,13 +8,11 @@ import io.cairn.apiprotos.etcdserverpb.AlarmRequest;
 import io.cairn.apiprotos.etcdserverpb.AlarmResponse;
 import io.cairn.apiprotos.etcdserverpb.CompactionRequest;
 import io.cairn.apiprotos.etcdserverpb.HashKVRequest;
-import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.ServerProcess;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -138,13 +136,12 @@ final class FailedStorageIT {
 
   private void putLarge(ClusterMember through) {
     ByteString key = ByteString.copyFromUtf8("large/" + written++);
-    var _ = through.client().kv().put(PutRequest.newBuilder().setKey(key).setValue(LARGE).build());
+    through.client().put(key, LARGE);
   }
 
   private static void limit(ClusterMember member, long fileBytes) throws Exception {
     List<String> command =
         List.of("prlimit", "--pid", Long.toString(member.process().pid()), "--fsize=" + fileBytes);
-    ServerProcess.Ended ended = ServerProcess.run(null, Map.of(), command);
-    assertThat(ended.exitCode()).as("%s", ended.lines()).isZero();
+    ServerProcess.run(command).ok();
   }
 }

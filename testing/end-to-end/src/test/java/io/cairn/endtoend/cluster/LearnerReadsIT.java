@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.cairn.apiprotos.etcdserverpb.PutRequest;
-import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeResponse;
 import io.cairn.apiprotos.etcdserverpb.WatchCreateRequest;
 import io.cairn.consensuspostgres.jdbc.PostgresServer;
@@ -48,28 +46,19 @@ final class LearnerReadsIT {
           new WatchCall(learner.client(), WatchCreateRequest.newBuilder().setKey(KEY).build())) {
         assertThat(watch.next(Cluster.PATIENCE).orElseThrow().getCreated()).isTrue();
         for (int i = 0; i < 100; i++) {
-          long revision = put(voter);
-          RangeResponse read =
-              learner.client().kv().range(RangeRequest.newBuilder().setKey(KEY).build());
+          long revision = voter.client().put(KEY, ByteString.EMPTY);
+          RangeResponse read = learner.client().get(KEY);
           assertThat(read.getKvs(0).getModRevision()).isEqualTo(revision);
           assertThat(watch.next(Cluster.PATIENCE).orElseThrow().getEventsList())
               .singleElement()
               .matches(event -> event.getKv().getModRevision() == revision);
         }
       }
-      assertThatThrownBy(() -> put(learner)).hasMessageContaining("not supported for learner");
+      assertThatThrownBy(() -> learner.client().put(KEY, ByteString.EMPTY))
+          .hasMessageContaining("not supported for learner");
 
       cluster.promote(learner);
-      assertThat(put(learner)).isEqualTo(102);
+      assertThat(learner.client().put(KEY, ByteString.EMPTY)).isEqualTo(102);
     }
-  }
-
-  private static long put(ClusterMember through) {
-    return through
-        .client()
-        .kv()
-        .put(PutRequest.newBuilder().setKey(KEY).build())
-        .getHeader()
-        .getRevision();
   }
 }

@@ -3,12 +3,8 @@ package io.cairn.endtoend.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
-import io.cairn.apiprotos.etcdserverpb.LeaseGrantRequest;
 import io.cairn.apiprotos.etcdserverpb.LeaseKeepAliveRequest;
 import io.cairn.apiprotos.etcdserverpb.LeaseKeepAliveResponse;
-import io.cairn.apiprotos.etcdserverpb.PutRequest;
-import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.GrpcClient;
 import io.grpc.stub.StreamObserver;
@@ -41,11 +37,8 @@ final class LeasePair implements AutoCloseable {
   static LeasePair grant(Cluster cluster) {
     GrpcClient client = cluster.clients().getFirst();
     for (long lease : List.of(RENEWED, ABANDONED)) {
-      var _ =
-          client
-              .lease()
-              .leaseGrant(LeaseGrantRequest.newBuilder().setID(lease).setTTL(TTL_SECONDS).build());
-      var _ = client.kv().put(PutRequest.newBuilder().setKey(keyOf(lease)).setLease(lease).build());
+      client.grant(lease, TTL_SECONDS);
+      client.attach(keyOf(lease), lease);
     }
     LeasePair pair = new LeasePair(cluster.clients());
     var _ =
@@ -80,11 +73,11 @@ final class LeasePair implements AutoCloseable {
   }
 
   private static boolean hasKey(GrpcClient client, long lease) {
-    return client.kv().range(RangeRequest.newBuilder().setKey(keyOf(lease)).build()).getCount() > 0;
+    return client.get(keyOf(lease)).getCount() > 0;
   }
 
-  private static ByteString keyOf(long lease) {
-    return ByteString.copyFromUtf8("~lease-" + lease);
+  private static String keyOf(long lease) {
+    return "~lease-" + lease;
   }
 
   private final class Responses implements StreamObserver<LeaseKeepAliveResponse> {

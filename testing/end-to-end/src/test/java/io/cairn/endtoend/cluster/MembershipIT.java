@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.cairn.apiprotos.etcdserverpb.Member;
 import io.cairn.apiprotos.etcdserverpb.MemberAddRequest;
-import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.ledger.History;
@@ -98,8 +97,7 @@ final class MembershipIT {
     assertThat(learner.status().getIsLearner()).isTrue();
     assertThatThrownBy(() -> learner.client().kv().range(range))
         .hasMessageContaining("etcdserver: rpc not supported for learner");
-    assertThatThrownBy(
-            () -> learner.client().kv().put(PutRequest.newBuilder().setKey(range.getKey()).build()))
+    assertThatThrownBy(() -> learner.client().put(range.getKey(), ByteString.EMPTY))
         .hasMessageContaining("etcdserver: rpc not supported for learner");
   }
 }

@@ -4,13 +4,13 @@ package io.cairn.endtoend.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.cairn.apiprotos.etcdserverpb.HashKVRequest;
 import io.cairn.apiprotos.etcdserverpb.Member;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.PutResponse;
 import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.conformancetests.report.Report;
 import io.cairn.consensuspostgres.jdbc.PostgresServer;
+import io.cairn.endtoend.Cairnutl;
 import io.cairn.endtoend.Etcdctl;
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.ProtocolIT;
@@ -26,9 +26,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -276,12 +274,7 @@ final class PostgresClusterIT {
   private static void restore(ClusterMember member, String... arguments) throws Exception {
     member.process().close();
     member.wipe();
-    List<String> command = new ArrayList<>();
-    command.add(ServerProcess.launcher().resolveSibling("cairnutl").toString());
-    command.addAll(List.of(arguments));
-    command.add("--data-dir=" + member.dataDir());
-    ServerProcess.Ended restore = ServerProcess.run(null, Map.of(), command);
-    assertThat(restore.exitCode()).as("%s", restore.lines()).isZero();
+    Cairnutl.run(List.of(arguments), "--data-dir=" + member.dataDir()).ok();
   }
 
   static String refusal(ClusterMember member) throws Exception {
@@ -296,8 +289,7 @@ final class PostgresClusterIT {
   }
 
   private static int hash(ClusterMember member, long revision) {
-    HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
-    return member.client().maintenance().hashKV(request).getHash();
+    return member.client().hash(revision).getHash();
   }
 
   private static void awaitProgress(Ledger ledger) throws Exception {

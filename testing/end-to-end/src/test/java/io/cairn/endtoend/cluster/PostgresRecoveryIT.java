@@ -7,11 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.cairn.apiprotos.etcdserverpb.LeaseGrantRequest;
 import io.cairn.apiprotos.etcdserverpb.Member;
 import io.cairn.apiprotos.etcdserverpb.MemberListRequest;
 import io.cairn.apiprotos.etcdserverpb.MemberRemoveRequest;
-import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeResponse;
 import io.cairn.consensuspostgres.jdbc.PostgresServer;
@@ -99,7 +97,7 @@ final class PostgresRecoveryIT {
       standby.crash();
       RangeResponse all = write();
       // The revision is recorded just after the response, so one more entry must follow.
-      var _ = first.client().lease().leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build());
+      first.client().grant(60);
       first.kill();
       database.crash();
       standby.restart();
@@ -154,7 +152,7 @@ final class PostgresRecoveryIT {
     database.execute("DROP SCHEMA cairn CASCADE");
 
     second.launch();
-    awaitLogged(second, FORCE);
+    second.awaitLogged(FORCE);
     second.kill();
     assertSeeds(second, "--postgres-schema=cairn", all, all);
   }
@@ -199,7 +197,7 @@ final class PostgresRecoveryIT {
     database.execute("SELECT cairn.distrust_snapshot()");
 
     second.launch();
-    awaitLogged(second, ACCEPT);
+    second.awaitLogged(ACCEPT);
     second.kill();
     second.flags(ACCEPT);
     second.start();
@@ -272,7 +270,7 @@ final class PostgresRecoveryIT {
   private RangeResponse write() {
     for (int i = 0; i < 10; i++) {
       ByteString key = ByteString.copyFromUtf8("k" + keys++);
-      var _ = first.client().kv().put(PutRequest.newBuilder().setKey(key).setValue(key).build());
+      first.client().put(key, key);
     }
     return read(first);
   }
@@ -285,12 +283,5 @@ final class PostgresRecoveryIT {
     return RangeRequest.newBuilder()
         .setKey(ByteString.copyFromUtf8("k"))
         .setRangeEnd(ByteString.copyFromUtf8("l"));
-  }
-
-  private static void awaitLogged(ClusterMember member, String text) throws Exception {
-    Eventually.holds(
-        member + " logs " + text,
-        Cluster.PATIENCE,
-        () -> member.process().logLines().stream().anyMatch(line -> line.contains(text)));
   }
 }

@@ -8,16 +8,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.cairn.apiprotos.etcdserverpb.DefragmentRequest;
 import io.cairn.apiprotos.etcdserverpb.HashKVRequest;
-import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.consensuspostgres.jdbc.PostgresServer;
 import io.cairn.endtoend.Eventually;
+import io.cairn.endtoend.Http;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,7 +59,7 @@ final class RebuildIT {
         var _ = member.client().maintenance().defragment(DefragmentRequest.getDefaultInstance());
         flipBit(member, 0, false);
         awaitRepairs(cluster, member, 1);
-        assertThat(hasLogged(member, "the scrub has found damage")).isTrue();
+        assertThat(member.hasLogged("the scrub has found damage")).isTrue();
         assertThat(member.id()).isEqualTo(id);
         assertThat(member.dataDir().resolve("repairs/1/member/engine-1")).isNotEmptyDirectory();
         Eventually.holds(
@@ -99,12 +95,12 @@ final class RebuildIT {
       Eventually.holds(
           member + " asks for a decision",
           Cluster.PATIENCE,
-          () -> hasLogged(member, "nothing has been removed"));
+          () -> member.hasLogged("nothing has been removed"));
       assertThat(member.dataDir().resolve("member/CURRENT")).hasContent("engine-2");
       assertThat(member.dataDir().resolve("member/engine-2")).isNotEmptyDirectory();
       assertThat(member.dataDir().resolve("member/engine-3")).doesNotExist();
-      assertThat(probe(member, "/readyz")).isEqualTo(503);
-      assertThat(probe(member, "/livez")).isEqualTo(200);
+      assertThat(Http.get(member.endpoint() + "/readyz").statusCode()).isEqualTo(503);
+      assertThat(Http.get(member.endpoint() + "/livez").statusCode()).isEqualTo(200);
     }
   }
 
@@ -124,11 +120,11 @@ final class RebuildIT {
 
       flipBit(leader, 0, true);
       awaitRepairs(cluster, leader, 1);
-      assertThat(hasLogged(leader, "data differs from the majority")).isTrue();
+      assertThat(leader.hasLogged("data differs from the majority")).isTrue();
 
       flipBit(leader, 0, true);
       assertThat(leader.process().awaitEnd(Cluster.PATIENCE.toSeconds()).exitCode()).isNotZero();
-      assertThat(hasLogged(leader, "already had 1 within an hour, so it stops")).isTrue();
+      assertThat(leader.hasLogged("already had 1 within an hour, so it stops")).isTrue();
 
       operatorKeepsTheMarkedEngine(cluster, leader);
     }
@@ -139,7 +135,7 @@ final class RebuildIT {
     Path mark = member.dataDir().resolve("member/engine-2.damaged");
     member.flags("--auto-repair=false");
     member.start();
-    assertThat(hasLogged(member, "automatic repair is disabled")).isTrue();
+    assertThat(member.hasLogged("automatic repair is disabled")).isTrue();
     assertThat(mark).exists();
     cluster.members().forEach(ClusterMember::kill);
 
@@ -265,12 +261,7 @@ final class RebuildIT {
   }
 
   private static void putValue(Cluster cluster) throws Exception {
-    var _ =
-        cluster
-            .leader()
-            .client()
-            .kv()
-            .put(PutRequest.newBuilder().setKey(KEY).setValue(VALUE).build());
+    cluster.leader().client().put(KEY, VALUE);
   }
 
   /** Waits until the member has finished {@code count} repairs and serves the right value. */
@@ -287,7 +278,7 @@ final class RebuildIT {
                         .count()
                     == count);
     var _ = cluster.write(Cluster.PATIENCE, List.of(member));
-    var found = member.client().kv().range(RangeRequest.newBuilder().setKey(KEY).build());
+    var found = member.client().get(KEY);
     assertThat(found.getKvs(0).getValue()).isEqualTo(VALUE);
   }
 
@@ -336,20 +327,6 @@ final class RebuildIT {
     crc.update(first);
     crc.update(new byte[VALUE.size() - 1]);
     return (int) crc.getValue();
-  }
-
-  private static int probe(ClusterMember member, String path) throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create(member.endpoint() + path))
-            .timeout(Cluster.PATIENCE)
-            .build();
-    try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-      return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
-    }
-  }
-
-  private static boolean hasLogged(ClusterMember member, String text) {
-    return member.process().logLines().stream().anyMatch(line -> line.contains(text));
   }
 
   private static void overwriteEngine(ClusterMember member) throws IOException {

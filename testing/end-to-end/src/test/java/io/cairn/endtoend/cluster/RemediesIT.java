@@ -4,9 +4,8 @@ package io.cairn.endtoend.cluster;
 import static io.cairn.endtoend.cluster.PostgresClusterIT.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
-import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeResponse;
+import io.cairn.endtoend.Cairnutl;
 import io.cairn.endtoend.Concurrent;
 import io.cairn.endtoend.Etcdctl;
 import io.cairn.endtoend.Eventually;
@@ -237,12 +236,8 @@ final class RemediesIT {
   }
 
   private static RangeResponse readAll(ClusterMember member) throws Exception {
-    ByteString zero = ByteString.copyFrom(new byte[1]);
-    RangeRequest all = RangeRequest.newBuilder().setKey(zero).setRangeEnd(zero).build();
     return Eventually.find(
-        "the keys of " + member,
-        Cluster.PATIENCE,
-        () -> Optional.of(member.client().kv().range(all)));
+        "the keys of " + member, Cluster.PATIENCE, () -> Optional.of(member.client().getAll()));
   }
 
   private Path backUp(ClusterMember member) throws Exception {
@@ -252,16 +247,8 @@ final class RemediesIT {
   }
 
   private static void restore(Path backup, ClusterMember member, String... more) throws Exception {
-    Stream<String> command =
-        Stream.of(
-            "snapshot",
-            "restore",
-            backup.toString(),
-            "--name=" + member.name(),
-            "--data-dir=" + member.dataDir(),
-            "--initial-cluster=" + member.name() + "=" + member.peerUrl(),
-            "--initial-advertise-peer-urls=" + member.peerUrl());
-    var _ = RestoreIT.tool(Stream.concat(command, Stream.of(more)).toArray(String[]::new));
+    Stream<String> command = Stream.of("snapshot", "restore", backup.toString());
+    member.restore(List.of(member), Stream.concat(command, Stream.of(more)).toList());
   }
 
   static void issueCertificates(Cluster cluster, Path folder) throws Exception {
@@ -275,7 +262,7 @@ final class RemediesIT {
           "--peer-cert-file=" + directory.resolve(member.name() + ".crt"),
           "--peer-key-file=" + directory.resolve(member.name() + ".key"));
     }
-    var _ = RestoreIT.tool(command.toArray(String[]::new));
+    Cairnutl.run(command).ok();
   }
 
   private Path logOf(ClusterMember member) {

@@ -10,8 +10,8 @@ import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.apiprotos.mvccpb.KeyValue;
 import io.cairn.conformancetests.Seeds;
+import io.cairn.endtoend.Cairnutl;
 import io.cairn.endtoend.Eventually;
-import io.cairn.endtoend.ServerProcess;
 import io.cairn.endtoend.ledger.History;
 import io.cairn.endtoend.ledger.Ledger;
 import io.cairn.endtoend.ledger.LedgerClients;
@@ -128,7 +128,7 @@ final class RepairIT {
     emptied.wipe();
     useCertificate(emptied, damaged.name());
     emptied.launch();
-    awaitLog(emptied, "the caller has no peer certificate for the host of its peer URL");
+    emptied.awaitLogged("the caller has no peer certificate for the host of its peer URL");
     assertThat(cluster.memberList()).isEqualTo(before);
 
     emptied.kill();
@@ -138,8 +138,8 @@ final class RepairIT {
     damaged.launch();
     useCertificate(emptied, emptied.name());
     emptied.launch();
-    awaitLog(damaged, "an operator has to decide between restoring a backup and");
-    awaitLog(emptied, "an operator has to decide between restoring a backup and");
+    damaged.awaitLogged("an operator has to decide between restoring a backup and");
+    emptied.awaitLogged("an operator has to decide between restoring a backup and");
     assertThat(
             sound
                 .client()
@@ -168,17 +168,14 @@ final class RepairIT {
             "--peer-client-cert-auth",
             "--peer-trusted-ca-file=" + certificates.resolve("ca.crt"));
     try {
-      String tool = ServerProcess.launcher().resolveSibling("cairnutl").toString();
-      List<String> command =
-          new ArrayList<>(List.of(tool, "cert", "--dir", certificates.toString()));
+      List<String> command = new ArrayList<>(List.of("cert", "--dir", certificates.toString()));
       for (ClusterMember member : cluster.members()) {
         // The links connect from 127.0.0.1.
         command.add(member.name() + "=" + member.host() + ",127.0.0.1");
         useCertificate(member, member.name());
         member.flags("--audit-log=" + auditLog(member));
       }
-      ServerProcess.Ended made = ServerProcess.run(null, Map.of(), command);
-      assertThat(made.exitCode()).as("%s", made).isZero();
+      Cairnutl.run(command).ok();
       cluster.start();
       return cluster;
     } catch (Exception | AssertionError e) {
@@ -362,12 +359,5 @@ final class RepairIT {
   private static boolean isWhole(Cluster cluster) throws Exception {
     List<Member> members = cluster.memberList();
     return members.size() == 3 && members.stream().noneMatch(Member::getIsLearner);
-  }
-
-  private static void awaitLog(ClusterMember member, String text) throws Exception {
-    Eventually.holds(
-        "'" + text + "' in the log of " + member,
-        Cluster.PATIENCE,
-        () -> member.process().logLines().stream().anyMatch(line -> line.contains(text)));
   }
 }

@@ -4,20 +4,17 @@ package io.cairn.endtoend.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import com.google.protobuf.ByteString;
-import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.consensuspostgres.jdbc.PostgresServer;
+import io.cairn.endtoend.Cairnutl;
 import io.cairn.endtoend.Concurrent;
 import io.cairn.endtoend.Etcdctl;
 import io.cairn.endtoend.GrpcClient;
 import io.cairn.endtoend.SeenState;
 import io.cairn.endtoend.ServerProcess;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,7 +60,7 @@ final class RestoreIT {
     List<String> before = backup(ServerProcess.Kind.ETCD, backup);
     String status = new Etcdctl("").ok("snapshot", "status", backup.toString(), "-w", "fields");
     // etcd 3.4 counts entries, whereas later releases count keys. It also reports no version.
-    assertThat(tool("snapshot", "status", backup.toString(), "-w", "fields"))
+    assertThat(Cairnutl.ok("snapshot", "status", backup.toString(), "-w", "fields"))
         .containsAll(status.lines().filter(line -> !line.startsWith("\"Keys\"")).toList());
 
     try (Cluster cluster = Cluster.prepare("restore-etcd", 1, folder)) {
@@ -81,24 +78,18 @@ final class RestoreIT {
     try (ServerProcess server =
             ServerProcess.start(ServerProcess.Kind.CAIRN, folder.resolve("source"));
         GrpcClient client = new GrpcClient("127.0.0.1", server.port())) {
-      PutRequest put =
-          PutRequest.newBuilder()
-              .setKey(ByteString.copyFromUtf8("k"))
-              .setValue(ByteString.copyFrom(new byte[200_000]))
-              .build();
       for (int i = 0; i < 1500; i++) {
-        var _ = client.kv().put(put);
+        client.putZeros("k", 200_000);
       }
-      var _ = tool("snapshot", "save", backup.toString(), "--endpoints=127.0.0.1:" + server.port());
+      Cairnutl.ok("snapshot", "save", backup.toString(), "--endpoints=127.0.0.1:" + server.port());
     }
-    String tool = ServerProcess.launcher().resolveSibling("cairnutl").toString();
 
     ServerProcess.Ended ended =
         ServerProcess.run(
             null,
             Map.of("CAIRN_JAVA_OPTIONS", "-Xlog:gc"),
             List.of(
-                tool,
+                Cairnutl.PROGRAM,
                 "snapshot",
                 "restore",
                 backup.toString(),
@@ -128,15 +119,14 @@ final class RestoreIT {
                 folder,
                 PostgresClusterIT.flags(database, database.address()))) {
       ClusterMember member = cluster.members().getFirst();
-      var _ =
-          tool(
-              "snapshot",
-              "restore",
-              backup.toString(),
-              "--data-dir=" + member.dataDir(),
-              "--consensus=postgres",
-              "--bump-revision=0",
-              "--backend=memory");
+      Cairnutl.ok(
+          "snapshot",
+          "restore",
+          backup.toString(),
+          "--data-dir=" + member.dataDir(),
+          "--consensus=postgres",
+          "--bump-revision=0",
+          "--backend=memory");
       member.flags("--backend=memory", "--force-new-cluster");
       member.start();
       assertThat(SeenState.of(member.client())).isEqualTo(before);
@@ -166,35 +156,16 @@ final class RestoreIT {
 
   private static void restore(Path backup, Cluster cluster, ClusterMember member, String backend)
       throws Exception {
-    String members =
-        cluster.members().stream()
-            .map(each -> each.name() + "=" + each.peerUrl())
-            .collect(Collectors.joining(","));
     List<String> lines =
-        tool(
-            "snapshot",
-            "restore",
-            backup.toString(),
-            "--name",
-            member.name(),
-            "--data-dir",
-            member.dataDir().toString(),
-            "--initial-cluster",
-            members,
-            "--initial-advertise-peer-urls",
-            member.peerUrl(),
-            "--backend",
-            backend,
-            "--bump-revision=0");
+        member.restore(
+            cluster.members(),
+            List.of(
+                "snapshot",
+                "restore",
+                backup.toString(),
+                "--backend",
+                backend,
+                "--bump-revision=0"));
     assertThat(lines).anyMatch(line -> line.contains("\tadded member\t"));
-  }
-
-  static List<String> tool(String... arguments) throws Exception {
-    List<String> command = new ArrayList<>();
-    command.add(ServerProcess.launcher().resolveSibling("cairnutl").toString());
-    command.addAll(List.of(arguments));
-    ServerProcess.Ended ended = ServerProcess.run(null, Map.of(), command);
-    assertThat(ended.exitCode()).as("%s", ended.lines()).isZero();
-    return ended.lines();
   }
 }

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
-import io.cairn.apiprotos.etcdserverpb.RangeRequest;
-import io.cairn.apiprotos.mvccpb.KeyValue;
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.GrpcClient;
 import io.cairn.endtoend.ledger.History;
@@ -92,9 +90,7 @@ final class RollingRestartIT {
   }
 
   private static String latest(GrpcClient client, String key) {
-    var request = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
-    KeyValue kv = client.kv().range(request).getKvs(0);
-    return kv.getValue().toStringUtf8();
+    return client.get(key).getKvs(0).getValue().toStringUtf8();
   }
 
   /** A client that retries each write on another member until the write succeeds. */

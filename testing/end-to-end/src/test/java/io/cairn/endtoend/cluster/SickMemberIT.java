@@ -16,6 +16,7 @@ import io.cairn.client.Lock;
 import io.cairn.client.OutcomeUnknownException;
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.GrpcClient;
+import io.cairn.endtoend.Http;
 import io.cairn.endtoend.WatchCall;
 import io.cairn.kernel.inspection.Changes;
 import io.cairn.operations.inspection.InspectionJson;
@@ -25,10 +26,6 @@ import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -188,11 +185,6 @@ final class SickMemberIT {
   }
 
   private static String get(ClusterMember member, String path) throws Exception {
-    try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-      return http.send(
-              HttpRequest.newBuilder(URI.create(member.endpoint() + path)).build(),
-              HttpResponse.BodyHandlers.ofString())
-          .body();
-    }
+    return Http.get(member.endpoint() + path).body();
   }
 }

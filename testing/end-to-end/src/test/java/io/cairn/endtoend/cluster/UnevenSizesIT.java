@@ -20,19 +20,15 @@ import io.cairn.client.Keys;
 import io.cairn.conformancetests.Seeds;
 import io.cairn.endtoend.Etcdctl;
 import io.cairn.endtoend.Eventually;
+import io.cairn.endtoend.Http;
 import io.cairn.endtoend.ServerProcess;
 import io.cairn.endtoend.WatchCall;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
@@ -177,10 +173,7 @@ final class UnevenSizesIT {
     JsonObject range = new JsonObject();
     range.addProperty("key", Base64.getEncoder().encodeToString(FROM.toByteArray()));
     range.addProperty("range_end", Base64.getEncoder().encodeToString(TO.toByteArray()));
-    String response =
-        send(
-            request(member, "/v3/kv/range")
-                .POST(HttpRequest.BodyPublishers.ofString(range.toString())));
+    String response = Http.ok(Http.post(member.endpoint() + "/v3/kv/range", range.toString()));
     return JsonParser.parseString(response)
         .getAsJsonObject()
         .getAsJsonArray("kvs")
@@ -194,7 +187,8 @@ final class UnevenSizesIT {
     List<Digest> found = new ArrayList<>();
     String path = "/kv?limit=1000&prefix=" + FROM.toStringUtf8();
     while (!path.isEmpty()) {
-      JsonObject page = JsonParser.parseString(send(request(member, path))).getAsJsonObject();
+      JsonObject page =
+          JsonParser.parseString(Http.ok(Http.get(member.endpoint() + path))).getAsJsonObject();
       for (JsonElement kv : page.getAsJsonArray("keys")) {
         found.add(Digest.of(kv, text -> text.getBytes(UTF_8)));
       }
@@ -214,35 +208,16 @@ final class UnevenSizesIT {
 
   private static double archived(ClusterMember member) throws Exception {
     String name = "cairn_archive_revision ";
-    return send(request(member, "/metrics"))
+    return Http.ok(Http.get(member.endpoint() + "/metrics"))
         .lines()
         .filter(line -> line.startsWith(name))
         .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
         .sum();
   }
 
-  private static HttpRequest.Builder request(ClusterMember member, String path) {
-    return HttpRequest.newBuilder(URI.create(member.endpoint() + path));
-  }
-
-  private static String send(HttpRequest.Builder request) throws Exception {
-    try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-      var response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-      assertThat(response.statusCode()).withFailMessage(response::body).isEqualTo(200);
-      return response.body();
-    }
-  }
-
   private static void restore(ClusterMember member, String... source) throws Exception {
     member.wipe();
-    List<String> command = new ArrayList<>(List.of(source));
-    command.addFirst(ServerProcess.launcher().resolveSibling("cairnutl").toString());
-    command.add("--name=" + member.name());
-    command.add("--data-dir=" + member.dataDir());
-    command.add("--initial-advertise-peer-urls=" + member.peerUrl());
-    command.add("--initial-cluster=" + member.name() + "=" + member.peerUrl());
-    ServerProcess.Ended ended = ServerProcess.run(null, Map.of(), command);
-    assertThat(ended.exitCode()).as("%s", ended.lines()).isZero();
+    member.restore(List.of(member), List.of(source));
     member.start();
   }
 }

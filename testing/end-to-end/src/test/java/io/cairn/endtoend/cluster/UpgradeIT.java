@@ -6,23 +6,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.cairn.apiprotos.etcdserverpb.HashKVRequest;
-import io.cairn.apiprotos.etcdserverpb.LeaseGrantRequest;
 import io.cairn.consensuspostgres.jdbc.PostgresServer;
 import io.cairn.endtoend.Eventually;
+import io.cairn.endtoend.Http;
 import io.cairn.endtoend.ServerProcess;
 import io.cairn.endtoend.ledger.History;
 import io.cairn.endtoend.ledger.Ledger;
 import io.cairn.endtoend.ledger.LedgerClients;
 import io.cairn.endtoend.ledger.ResumingWatcher;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -80,11 +75,7 @@ final class UpgradeIT {
     }
     cluster.start();
     ClusterMember first = cluster.members().getFirst();
-    var _ =
-        first
-            .client()
-            .lease()
-            .leaseGrant(LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(3600).build());
+    first.client().grant(LEASE, 3600);
     var _ = post(first, "auth/role/add", "{'name':'kept'}");
     Ledger ledger = new Ledger();
     History history;
@@ -178,7 +169,7 @@ final class UpgradeIT {
   private void archiveTool(Path launcher, String... arguments) throws Exception {
     String[] tool = {launcher.resolveSibling("cairnutl").toString(), "archive"};
     List<String> command = Stream.of(tool, arguments, archiveFlags()).flatMap(Stream::of).toList();
-    ServerProcess.Ended ended = ServerProcess.run(null, Map.of(), command);
+    ServerProcess.Ended ended = ServerProcess.run(command);
     if (ended.exitCode() != 0) {
       throw new IOException(command + " failed: " + ended.lines());
     }
@@ -187,16 +178,7 @@ final class UpgradeIT {
   /** Calls the JSON gateway, and requires success. */
   private static JsonObject post(ClusterMember member, String method, String json)
       throws Exception {
-    var request =
-        HttpRequest.newBuilder(URI.create(member.endpoint() + "/v3/" + method))
-            .POST(HttpRequest.BodyPublishers.ofString(json.replace('\'', '"')));
-    try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-      HttpResponse<String> response =
-          http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-      assertThat(response.statusCode())
-          .as("%s at %s: %s", method, member, response.body())
-          .isEqualTo(200);
-      return JsonParser.parseString(response.body()).getAsJsonObject();
-    }
+    var response = Http.post(member.endpoint() + "/v3/" + method, json.replace('\'', '"'));
+    return JsonParser.parseString(Http.ok(response)).getAsJsonObject();
   }
 }

@@ -4,6 +4,7 @@ package io.cairn.endtoend.doors;
 import static io.cairn.endtoend.doors.ManualCluster.block;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.endtoend.Cairnutl;
 import io.cairn.endtoend.Concurrent;
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.ServerProcess;
@@ -19,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -163,10 +163,7 @@ final class EveryDoorIT {
   }
 
   private static void cert(String... arguments) throws Exception {
-    List<String> command =
-        Stream.concat(Stream.of(tool("cairnutl"), "cert"), Stream.of(arguments)).toList();
-    var ended = ServerProcess.run(null, Map.of(), command);
-    assertThat(ended.exitCode()).as("%s", ended).isZero();
+    Cairnutl.run(List.of("cert"), arguments).ok();
   }
 
   private static String tool(String name) {

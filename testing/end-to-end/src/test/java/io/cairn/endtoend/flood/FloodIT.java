@@ -4,9 +4,6 @@ package io.cairn.endtoend.flood;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.cairn.apiprotos.etcdserverpb.LeaseGrantRequest;
-import io.cairn.apiprotos.etcdserverpb.PutRequest;
-import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.apiprotos.v3electionpb.CampaignRequest;
 import io.cairn.apiprotos.v3lockpb.LockRequest;
 import io.cairn.endtoend.Eventually;
@@ -86,10 +83,7 @@ final class FloodIT {
   private static void prepare(GrpcClient client) {
     put(client, Flood.MEDIUM_KEY.toStringUtf8(), 60_000);
     for (long id = 1; id <= Flood.WAITING_LEASE; id++) {
-      var _ =
-          client
-              .lease()
-              .leaseGrant(LeaseGrantRequest.newBuilder().setID(id).setTTL(86_400).build());
+      client.grant(id, 86_400);
     }
     var _ = client.lock().lock(LockRequest.newBuilder().setName(Flood.LOCK).setLease(1).build());
     ByteString large = ByteString.copyFrom(new byte[1_000_000]);
@@ -106,11 +100,7 @@ final class FloodIT {
       put(client, "cached/" + i, 200_000);
     }
     for (int i = 0; i < MEGABYTES; i++) {
-      var _ =
-          client
-              .kv()
-              .range(
-                  RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("cached/" + i)).build());
+      client.get("cached/" + i);
     }
   }
 
@@ -166,11 +156,6 @@ final class FloodIT {
   }
 
   private static void put(GrpcClient client, String key, int bytes) {
-    PutRequest request =
-        PutRequest.newBuilder()
-            .setKey(ByteString.copyFromUtf8(key))
-            .setValue(ByteString.copyFrom(new byte[bytes]))
-            .build();
-    assertThat(client.kv().put(request).getHeader().getRevision()).isPositive();
+    assertThat(client.putZeros(key, bytes)).isPositive();
   }
 }

@@ -13,7 +13,6 @@ import io.cairn.apiprotos.etcdserverpb.HashKVRequest;
 import io.cairn.apiprotos.etcdserverpb.HashKVResponse;
 import io.cairn.apiprotos.etcdserverpb.LeaseLeasesRequest;
 import io.cairn.apiprotos.etcdserverpb.LeaseStatus;
-import io.cairn.apiprotos.etcdserverpb.LeaseTimeToLiveRequest;
 import io.cairn.apiprotos.etcdserverpb.Member;
 import io.cairn.apiprotos.etcdserverpb.MemberListRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeRequest;
@@ -82,8 +81,7 @@ final class Report {
   private void addLeases() {
     var leases = root.lease().leaseLeases(LeaseLeasesRequest.getDefaultInstance());
     for (long id : leases.getLeasesList().stream().map(LeaseStatus::getID).sorted().toList()) {
-      var request = LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build();
-      var lease = root.lease().leaseTimeToLive(request);
+      var lease = root.timeToLive(id);
       var keys = lease.getKeysList().stream().map(ByteString::toStringUtf8).sorted().toList();
       lines.add("lease %d of %d s with %s".formatted(id, lease.getGrantedTTL(), keys));
     }

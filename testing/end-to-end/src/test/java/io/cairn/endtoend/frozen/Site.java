@@ -3,8 +3,6 @@ package io.cairn.endtoend.frozen;
 
 import static java.util.stream.Collectors.joining;
 
-import com.google.protobuf.ByteString;
-import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.consensuspostgres.jdbc.PostgresServer;
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.GrpcClient;
@@ -101,8 +99,7 @@ final class Site implements AutoCloseable {
   }
 
   long revision() {
-    var any = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("any")).build();
-    return root(1).kv().range(any).getHeader().getRevision();
+    return root(1).get("any").getHeader().getRevision();
   }
 
   /** Restores the archive into the directory of member 1. A bump of 0 keeps its revisions. */

@@ -11,11 +11,7 @@ import io.cairn.apiprotos.etcdserverpb.AuthRoleAddRequest;
 import io.cairn.apiprotos.etcdserverpb.AuthRoleGrantPermissionRequest;
 import io.cairn.apiprotos.etcdserverpb.AuthUserAddRequest;
 import io.cairn.apiprotos.etcdserverpb.AuthUserGrantRoleRequest;
-import io.cairn.apiprotos.etcdserverpb.CompactionRequest;
 import io.cairn.apiprotos.etcdserverpb.DefragmentRequest;
-import io.cairn.apiprotos.etcdserverpb.DeleteRangeRequest;
-import io.cairn.apiprotos.etcdserverpb.LeaseGrantRequest;
-import io.cairn.apiprotos.etcdserverpb.LeaseRevokeRequest;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.RequestOp;
 import io.cairn.apiprotos.etcdserverpb.TxnRequest;
@@ -68,7 +64,7 @@ final class Workload {
 
   /** Writes a history whose first part is compacted, and returns its last revision. */
   static long addHistory(GrpcClient root) {
-    delete(root, "ballast");
+    root.delete("ballast");
     long floor = change(root, 20);
     change(root, 30);
     compact(root, floor);
@@ -89,7 +85,7 @@ final class Workload {
     var _ = root.maintenance().defragment(DefragmentRequest.getDefaultInstance());
     grant(root, 2);
     var _ = root.auth().roleAdd(AuthRoleAddRequest.newBuilder().setName("late").build());
-    delete(root, "app/40/0");
+    root.delete("app/40/0");
     return put(root, "app/late", 2);
   }
 
@@ -109,8 +105,8 @@ final class Workload {
       txn.addSuccess(RequestOp.newBuilder().setRequestPut(request(prefix + i, 0)));
     }
     var _ = root.kv().txn(txn.build());
-    delete(root, prefix + "1");
-    var _ = root.lease().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(round).build());
+    root.delete(prefix + "1");
+    root.revoke(round);
     return put(root, "rewritten\0é", 0);
   }
 
@@ -121,21 +117,11 @@ final class Workload {
         .setLease(lease);
   }
 
-  private static void delete(GrpcClient root, String key) {
-    var _ =
-        root.kv().deleteRange(DeleteRangeRequest.newBuilder().setKey(copyFromUtf8(key)).build());
-  }
-
   private static void grant(GrpcClient root, long id) {
-    var _ =
-        root.lease()
-            .leaseGrant(LeaseGrantRequest.newBuilder().setID(id).setTTL(TTL_SECONDS).build());
+    root.grant(id, TTL_SECONDS);
   }
 
   private static void compact(GrpcClient root, long revision) {
-    var _ =
-        root.kv()
-            .compact(
-                CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
+    root.compact(revision);
   }
 }

@@ -3,12 +3,10 @@ package io.cairn.endtoend.helm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.endtoend.ServerProcess;
+import io.cairn.endtoend.Cairnutl;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,16 +45,7 @@ final class KubernetesManifestIT {
       // The manifest's header tells the reader to create this certificate.
       String certificate =
           Pattern.compile("member=\\S+").matcher(text).results().findFirst().orElseThrow().group();
-      var made =
-          ServerProcess.run(
-              null,
-              Map.of(),
-              List.of(
-                  ServerProcess.launcher().resolveSibling("cairnutl").toString(),
-                  "cert",
-                  "--dir=" + pods.files("Secret", "cairn-tls"),
-                  certificate));
-      assertThat(made.exitCode()).as("%s", made).isZero();
+      Cairnutl.ok("cert", "--dir=" + pods.files("Secret", "cairn-tls"), certificate);
       pods.start(0, 1, 2);
 
       pods.member(0).kill();

@@ -5,13 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.FullyOptimized;
+import io.cairn.endtoend.Http;
 import io.cairn.endtoend.ServerProcess;
 import io.cairn.endtoend.monitoring.MetricsPage;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -101,21 +99,13 @@ public final class Pods implements AutoCloseable {
   void awaitProbes(int... ordinals) throws Exception {
     Node container =
         objects.list("StatefulSet/" + name, "spec", "template", "spec", "containers").getFirst();
-    try (HttpClient client = HttpClient.newHttpClient()) {
-      for (int i : ordinals) {
-        member(i).awaitReady();
-        for (String kind : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
-          Node probe = container.at(kind, "httpGet");
-          String port = container.at("ports").named(probe.text("port")).text("containerPort");
-          HttpRequest request =
-              HttpRequest.newBuilder(
-                      URI.create("http://" + address(i) + ":" + port + probe.text("path")))
-                  .build();
-          Eventually.holds(
-              "a success of " + request,
-              TIMEOUT,
-              () -> client.send(request, BodyHandlers.discarding()).statusCode() == 200);
-        }
+    for (int i : ordinals) {
+      member(i).awaitReady();
+      for (String kind : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
+        Node probe = container.at(kind, "httpGet");
+        String port = container.at("ports").named(probe.text("port")).text("containerPort");
+        String url = "http://" + address(i) + ":" + port + probe.text("path");
+        Eventually.holds("a success of " + url, TIMEOUT, () -> Http.get(url).statusCode() == 200);
       }
     }
   }
@@ -143,8 +133,6 @@ public final class Pods implements AutoCloseable {
   /** Runs the pod of a CronJob once. */
   ServerProcess.Ended run(String job) throws Exception {
     return ServerProcess.run(
-        null,
-        Map.of(),
         command(
             objects.at("CronJob/" + job, "spec", "jobTemplate", "spec", "template", "spec"),
             job,

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Named.named;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.google.protobuf.ByteString;
-import io.cairn.apiprotos.etcdserverpb.LeaseGrantRequest;
 import io.cairn.apiprotos.etcdserverpb.MemberAddRequest;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.v3electionpb.CampaignRequest;
@@ -102,10 +101,7 @@ final class AbandonedWritesTest {
               "--strict-reconfig-check=false");
       servers.put(transport, server);
       try (GrpcClient client = connect(server)) {
-        var _ =
-            client
-                .lease()
-                .leaseGrant(LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(600).build());
+        client.grant(LEASE, 600);
         String absent = "http://127.0.0.1:" + FreePorts.next();
         var _ =
             client.cluster().memberAdd(MemberAddRequest.newBuilder().addPeerURLs(absent).build());

@@ -51,16 +51,8 @@ final class Browser implements AutoCloseable {
     this.session = session;
   }
 
-  /**
-   * Starts a browser with a fresh profile and {@code folder} as its home. Returns empty if no
-   * browser is installed.
-   */
-  static Optional<Browser> start(Path folder) throws Exception {
-    Optional<Path> chromium = program("chromium");
-    Optional<Path> chromedriver = program("chromedriver");
-    if (chromium.isEmpty() || chromedriver.isEmpty()) {
-      return Optional.empty();
-    }
+  /** Starts Chromium with a fresh profile and {@code folder} as its home. */
+  static Browser start(Path folder) throws Exception {
     List<String> options =
         new ArrayList<>(
             List.of(
@@ -83,18 +75,16 @@ final class Browser implements AutoCloseable {
     Map<String, Object> wanted =
         Map.of(
             "goog:chromeOptions",
-            Map.of("binary", chromium.get().toString(), "args", options, "prefs", preferences));
-    return Optional.of(start(chromedriver.get(), wanted, folder));
+            Map.of(
+                "binary", program("chromium").toString(), "args", options, "prefs", preferences));
+    return start(program("chromedriver"), wanted, folder);
   }
 
   /** Starts Firefox, in which the methods that use Chromium's developer tools do not work. */
   static Browser startFirefox(Path folder) throws Exception {
-    Path geckodriver =
-        program("geckodriver").orElseThrow(() -> new IllegalStateException("needs geckodriver"));
-    Path firefox =
-        program("firefox-esr").orElseThrow(() -> new IllegalStateException("needs firefox-esr"));
+    Path firefox = program("firefox-esr");
     var options = Map.of("binary", firefox.toRealPath().toString(), "args", List.of("-headless"));
-    return start(geckodriver, Map.of("moz:firefoxOptions", options), folder);
+    return start(program("geckodriver"), Map.of("moz:firefoxOptions", options), folder);
   }
 
   private static Browser start(Path program, Map<String, Object> wanted, Path folder)
@@ -116,11 +106,12 @@ final class Browser implements AutoCloseable {
         driver, address, "/session/" + session.getAsJsonObject().get("sessionId").getAsString());
   }
 
-  private static Optional<Path> program(String name) {
+  private static Path program(String name) {
     return List.of(System.getenv("PATH").split(File.pathSeparator, -1)).stream()
         .map(folder -> Path.of(folder, name))
         .filter(Files::isExecutable)
-        .findFirst();
+        .findFirst()
+        .orElseThrow(() -> new IllegalStateException("needs " + name));
   }
 
   private boolean answers() throws InterruptedException {

@@ -28,8 +28,7 @@ final class ConsoleActionsIT {
   @BeforeAll
   void start(@TempDir Path directory) throws Exception {
     server = HttpServer.start(directory);
-    browser =
-        Browser.start(directory).orElseThrow(() -> new IllegalStateException("needs Chromium"));
+    browser = Browser.start(directory);
   }
 
   @BeforeEach

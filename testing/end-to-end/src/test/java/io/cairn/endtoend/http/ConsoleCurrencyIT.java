@@ -45,8 +45,7 @@ final class ConsoleCurrencyIT {
     server =
         HttpServer.start(new StandardDistribution().with(faults), directory, "--bcrypt-cost=4");
     store = CairnClient.of(server.store());
-    browser =
-        Browser.start(directory).orElseThrow(() -> new IllegalStateException("needs Chromium"));
+    browser = Browser.start(directory);
   }
 
   @BeforeEach

@@ -37,7 +37,7 @@ final class ConsoleFormsIT {
   @BeforeAll
   void start(@TempDir Path folder) throws Exception {
     server = HttpServer.start(folder);
-    browser = Browser.start(folder).orElseThrow(() -> new IllegalStateException("needs Chromium"));
+    browser = Browser.start(folder);
     browser.open(server.request("/console/").build().uri().toString());
   }
 

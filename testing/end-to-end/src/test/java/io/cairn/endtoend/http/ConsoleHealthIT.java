@@ -79,8 +79,7 @@ final class ConsoleHealthIT {
 
   @BeforeAll
   void start(@TempDir Path directory) throws Exception {
-    browser =
-        Browser.start(directory).orElseThrow(() -> new IllegalStateException("needs Chromium"));
+    browser = Browser.start(directory);
   }
 
   @AfterAll

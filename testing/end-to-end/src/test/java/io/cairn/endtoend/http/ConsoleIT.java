@@ -31,7 +31,7 @@ final class ConsoleIT {
   @BeforeAll
   void start(@TempDir Path folder) throws Exception {
     server = HttpServer.start(folder);
-    browser = Browser.start(folder).orElseThrow(() -> new IllegalStateException("needs Chromium"));
+    browser = Browser.start(folder);
     console = server.request("/console/").build().uri().toString();
   }
 

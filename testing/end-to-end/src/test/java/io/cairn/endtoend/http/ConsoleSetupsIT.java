@@ -50,9 +50,8 @@ final class ConsoleSetupsIT {
         .write(home.resolve("member.crt"), home.resolve("member.key"));
     ca.issue("root", List.of(), CertificateAuthority.Purpose.CLIENT, 300)
         .write(home.resolve("root.crt"), home.resolve("root.key"));
-    var imported = ServerProcess.run(home, Map.of(), List.of("sh", "-ec", IMPORT));
-    assertThat(imported.exitCode()).as("%s", imported.lines()).isZero();
-    browser = Browser.start(home).orElseThrow(() -> new IllegalStateException("needs Chromium"));
+    ServerProcess.run(home, Map.of(), List.of("sh", "-ec", IMPORT)).ok();
+    browser = Browser.start(home);
   }
 
   @AfterAll

@@ -40,8 +40,7 @@ final class ConsoleTruthIT {
   void start(@TempDir Path directory) throws Exception {
     server = HttpServer.start(new StandardDistribution().with(faults), directory);
     store = CairnClient.of(server.store());
-    browser =
-        Browser.start(directory).orElseThrow(() -> new IllegalStateException("needs Chromium"));
+    browser = Browser.start(directory);
   }
 
   @BeforeEach

@@ -23,8 +23,7 @@ final class ConsoleUndoIT extends UndoRules {
 
   @BeforeAll
   void startBrowser() throws Exception {
-    browser =
-        Browser.start(directory).orElseThrow(() -> new IllegalStateException("needs Chromium"));
+    browser = Browser.start(directory);
   }
 
   @AfterAll

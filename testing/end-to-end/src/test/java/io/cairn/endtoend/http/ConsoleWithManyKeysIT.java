@@ -94,7 +94,7 @@ final class ConsoleWithManyKeysIT {
     fill("events/", KEYS * 5 / 10, i -> "event-" + i);
     fill("config/", KEYS / 10, i -> i + "/settings");
     var _ = server.put("/kv/long/text", "A line of a long text.\n".repeat(60_000));
-    browser = Browser.start(folder).orElseThrow(() -> new IllegalStateException("needs Chromium"));
+    browser = Browser.start(folder);
     browser.open(server.request("/console/").build().uri() + "#keys");
     var _ = browser.run(WATCH_PAGE);
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cairn.client.CairnClient;
 import io.cairn.client.Keys;
 import io.cairn.client.Lease;
+import io.cairn.endtoend.Cairnutl;
 import io.cairn.endtoend.Concurrent;
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.ServerProcess;
@@ -306,7 +307,7 @@ final class IncidentIT {
 
   private String as(String user, String arguments, int exitCode) throws Exception {
     List<String> command = new ArrayList<>(List.of(arguments.split(" ", -1)));
-    command.addFirst(ServerProcess.launcher().resolveSibling("cairnutl").toString());
+    command.addFirst(Cairnutl.PROGRAM);
     ServerProcess.Ended ended =
         ServerProcess.run(
             directory,

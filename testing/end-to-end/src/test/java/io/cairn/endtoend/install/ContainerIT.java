@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.endtoend.install;
 
+import static io.cairn.endtoend.ServerProcess.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
-import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.endtoend.Concurrent;
 import io.cairn.endtoend.Etcdctl;
 import io.cairn.endtoend.GrpcClient;
@@ -13,7 +12,6 @@ import io.cairn.environment.FreePorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,9 +58,7 @@ final class ContainerIT {
       for (ServerProcess server : servers) {
         server.awaitReady();
         try (GrpcClient client = new GrpcClient("127.0.0.1", server.port())) {
-          ByteString key = ByteString.copyFromUtf8("k");
-          var put = client.kv().put(PutRequest.newBuilder().setKey(key).build());
-          assertThat(put.getHeader().getRevision()).isEqualTo(2);
+          assertThat(client.putZeros("k", 0)).isEqualTo(2);
         }
         assertThat(server.stop()).isEqualTo(SIGTERM_EXIT);
       }
@@ -74,8 +70,7 @@ final class ContainerIT {
   private void takesThePlaceOfEtcds(ContainerImage image) throws Exception {
     Path volume = image.newVolume(folder.resolve("etcd"));
 
-    var told =
-        ServerProcess.run(null, Map.of(), image.commandOf(volume, List.of("etcd", "--version")));
+    var told = run(image.commandOf(volume, List.of("etcd", "--version")));
 
     assertThat(told.lines()).first().asString().startsWith("etcd Version: 3.");
     assertThat(run(image.command(volume, "/usr/local/bin/etcd", "--version"))).isEqualTo(told);
@@ -214,10 +209,6 @@ final class ContainerIT {
         assertThat(ended.exitCode()).as("%s: %s", script, ended).isZero();
       }
     }
-  }
-
-  private static ServerProcess.Ended run(List<String> command) throws Exception {
-    return ServerProcess.run(null, Map.of(), command);
   }
 
   private ContainerImage image() throws Exception {

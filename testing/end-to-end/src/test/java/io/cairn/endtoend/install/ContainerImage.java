@@ -180,8 +180,6 @@ final class ContainerImage {
   private static void shell(String script, String... arguments) throws Exception {
     List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", script, "sh"));
     command.addAll(List.of(arguments));
-    ServerProcess.Ended ended =
-        ServerProcess.run(null, Map.of(PATH, "/usr/sbin:/usr/bin:/sbin:/bin"), command);
-    assertThat(ended.exitCode()).as("%s", ended).isZero();
+    ServerProcess.run(null, Map.of(PATH, "/usr/sbin:/usr/bin:/sbin:/bin"), command).ok();
   }
 }

@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -150,8 +149,7 @@ final class PostgresCopiesIT {
   }
 
   private void run(ManualPage.Block block) throws Exception {
-    ServerProcess.Ended ended = ServerProcess.run(null, Map.of(), shell(block.commands()));
-    assertThat(ended.exitCode()).as("%s", ended.lines()).isZero();
+    ServerProcess.run(shell(block.commands())).ok();
   }
 
   /** Replaces the page's addresses, and nothing else. */

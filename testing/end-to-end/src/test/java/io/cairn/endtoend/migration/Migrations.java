@@ -3,6 +3,7 @@ package io.cairn.endtoend.migration;
 
 import io.cairn.client.CairnClient;
 import io.cairn.distribution.EmbeddedServer;
+import io.cairn.endtoend.Cairnutl;
 import io.cairn.endtoend.ServerProcess;
 import io.cairn.endtoend.wrong.Fault;
 import io.cairn.endtoend.wrong.FaultyProxy;
@@ -89,11 +90,11 @@ final class Migrations {
 
   /** Switches in a process of its own, which can receive signals. */
   ServerProcess switchProcess(Store from, Store to) throws IOException {
-    String cairnutl = ServerProcess.launcher().resolveSibling("cairnutl").toString();
     ServerProcess process =
         keep(
             ServerProcess.prepare(
-                List.of(cairnutl, "follow", "--from", from.url(), "--to", to.url(), "--switch"),
+                List.of(
+                    Cairnutl.PROGRAM, "follow", "--from", from.url(), "--to", to.url(), "--switch"),
                 0,
                 newPath()));
     process.launch();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.distribution.EmbeddedServer;
 import io.cairn.endtoend.Eventually;
+import io.cairn.endtoend.Http;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.DeleteRequest;
@@ -14,7 +15,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -231,27 +231,13 @@ final class ClusterMetricsTest {
   }
 
   private static int get(EmbeddedServer member, String path) throws Exception {
-    try (HttpClient client = HttpClient.newHttpClient()) {
-      HttpRequest request =
-          HttpRequest.newBuilder(URI.create(member.clientUrl() + path)).timeout(PATIENCE).build();
-      return client.send(request, BodyHandlers.discarding()).statusCode();
-    }
+    return Http.get(member.clientUrl() + path).statusCode();
   }
 
   /** Puts a key through the gateway. Gateway calls count as gRPC calls. */
   private static int put(EmbeddedServer member, String key) throws Exception {
     String encoded = Base64.getEncoder().encodeToString(key.getBytes(UTF_8));
-    try (HttpClient client = HttpClient.newHttpClient()) {
-      HttpResponse<String> response =
-          client.send(
-              HttpRequest.newBuilder(URI.create(member.clientUrl() + "/v3/kv/put"))
-                  .timeout(PATIENCE)
-                  .POST(
-                      BodyPublishers.ofString(
-                          "{\"key\":\"%s\",\"value\":\"dg==\"}".formatted(encoded)))
-                  .build(),
-              BodyHandlers.ofString());
-      return response.statusCode();
-    }
+    String body = "{\"key\":\"%s\",\"value\":\"dg==\"}".formatted(encoded);
+    return Http.post(member.clientUrl() + "/v3/kv/put", body).statusCode();
   }
 }

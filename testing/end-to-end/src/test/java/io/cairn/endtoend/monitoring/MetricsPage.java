@@ -2,11 +2,8 @@
 package io.cairn.endtoend.monitoring;
 
 import io.cairn.distribution.EmbeddedServer;
+import io.cairn.endtoend.Http;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -19,7 +16,6 @@ import java.util.stream.Stream;
  * @param values the value of each series, keyed by its name and labels as printed
  */
 public record MetricsPage(String text, Map<String, String> types, Map<String, Double> values) {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   static MetricsPage of(EmbeddedServer server) throws Exception {
     return at(server.clientUrl());
@@ -27,11 +23,7 @@ public record MetricsPage(String text, Map<String, String> types, Map<String, Do
 
   /** Scrapes the server at {@code address}. */
   public static MetricsPage at(URI address) throws Exception {
-    try (HttpClient client = HttpClient.newHttpClient()) {
-      HttpRequest request =
-          HttpRequest.newBuilder(address.resolve("/metrics")).timeout(PATIENCE).build();
-      return parse(client.send(request, BodyHandlers.ofString()).body());
-    }
+    return parse(Http.get(address.resolve("/metrics").toString()).body());
   }
 
   private static MetricsPage parse(String text) {

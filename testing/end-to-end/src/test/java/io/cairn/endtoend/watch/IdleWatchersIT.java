@@ -3,8 +3,6 @@ package io.cairn.endtoend.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
-import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.FullyOptimized;
 import io.cairn.endtoend.GrpcClient;
@@ -81,16 +79,18 @@ final class IdleWatchersIT {
             ServerProcess.start(
                 ServerProcess.Kind.CAIRN, folder, "--memory-budget", MEGABYTES + "M");
         GrpcClient writer = new GrpcClient("127.0.0.1", server.port())) {
-      List<SequenceWatcher> readers = watchers(server, READERS, put(writer, SMALL_BYTES) + 1);
+      List<SequenceWatcher> readers =
+          watchers(server, READERS, writer.putZeros("key", SMALL_BYTES) + 1);
       readers.forEach(SequenceWatcher::read);
 
       var _ = write(writer); // Warms up the server and the clients.
       for (int i = 0; i < ROUNDS; i++) {
         alone.addAll(write(writer));
-        awaitAll(readers, put(writer, SMALL_BYTES));
-        List<SequenceWatcher> idle = watchers(server, IDLE, put(writer, SMALL_BYTES) + 1);
+        awaitAll(readers, writer.putZeros("key", SMALL_BYTES));
+        List<SequenceWatcher> idle =
+            watchers(server, IDLE, writer.putZeros("key", SMALL_BYTES) + 1);
         beside.addAll(write(writer));
-        long last = put(writer, SMALL_BYTES);
+        long last = writer.putZeros("key", SMALL_BYTES);
         awaitAll(readers, last);
 
         List<SequenceWatcher> late = idle.subList(0, Math.min(LATE, idle.size()));
@@ -151,22 +151,10 @@ final class IdleWatchersIT {
       if (large) {
         nextLarge += TimeUnit.MILLISECONDS.toNanos(LARGE_MILLIS);
       }
-      var _ = put(writer, large ? LARGE_BYTES : SMALL_BYTES);
+      writer.putZeros("key", large ? LARGE_BYTES : SMALL_BYTES);
       nanos.add(System.nanoTime() - now);
     }
     return nanos;
-  }
-
-  private static long put(GrpcClient writer, int bytes) {
-    return writer
-        .kv()
-        .put(
-            PutRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8("key"))
-                .setValue(ByteString.copyFrom(new byte[bytes]))
-                .build())
-        .getHeader()
-        .getRevision();
   }
 
   private static double p99(List<Long> nanos) {
