@@ -7,15 +7,24 @@ import io.cairn.apihttp.connection.HttpConnectionHandler;
 import io.cairn.apihttp.exchange.Endpoint;
 import io.cairn.apihttp.exchange.HttpRouter;
 import io.cairn.http2.ConnectionMemory;
+import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.memory.ClientMemory;
+import io.cairn.virtualtime.VirtualLog;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** An HTTP/1.1 connection without a socket, whose requests all go to one endpoint. */
 public final class EmbeddedConnection implements AutoCloseable {
-  public final RecordingLog log = new RecordingLog();
+  public final List<String> errors = new CopyOnWriteArrayList<>();
+  private final EventLog log =
+      new VirtualLog(event -> {
+        if (event.level() == EventLog.Level.ERROR) {
+          errors.add(event.text());
+        }
+      });
   public final ClientMemory memory = new ClientMemory(64 << 20, () -> 0, log);
   public final EmbeddedChannel channel =
       new EmbeddedChannel() {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.environment.FreePorts;
+import io.cairn.environment.ThreadLanes;
 import io.cairn.harness.TcpRelay;
 import io.cairn.networkgrpc.HostilePeerTest.RawClient;
 import io.cairn.spi.environment.Lane;
@@ -97,7 +98,7 @@ final class CallBackTest {
   void itIsAskedBeforeAnAttemptTimesOutAtAPortThatDropsPackets() throws Exception {
     var patient = new PeerNetworkOptions(List.of(), null, 1 << 20, 1 << 22, 2000, 600_000, 256);
     var self = new PeerIdentity(TestMember.CLUSTER, 1, 101, 1);
-    try (RealTime time = new RealTime();
+    try (ThreadLanes time = new ThreadLanes(AssertionError::new);
         ServerSocket full = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         Socket _ = new Socket(full.getInetAddress(), full.getLocalPort());
         Socket _ = new Socket(full.getInetAddress(), full.getLocalPort());

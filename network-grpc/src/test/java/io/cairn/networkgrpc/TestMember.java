@@ -2,7 +2,9 @@
 package io.cairn.networkgrpc;
 
 import io.cairn.environment.FreePorts;
-import io.cairn.spi.environment.Rng;
+import io.cairn.environment.SplitMixRng;
+import io.cairn.environment.SystemTime;
+import io.cairn.environment.ThreadLanes;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.network.PeerNetwork.Channel;
 import io.cairn.spi.network.PeerNetwork.Refusal;
@@ -15,7 +17,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,7 @@ final class TestMember implements AutoCloseable {
   final BlockingQueue<Long> gone = new LinkedBlockingQueue<>();
   final GrpcPeerNetwork network;
   final PeerIdentity self;
-  private final RealTime time = new RealTime();
+  private final ThreadLanes lanes = new ThreadLanes(AssertionError::new);
   private InetSocketAddress address =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
 
@@ -78,9 +79,9 @@ final class TestMember implements AutoCloseable {
     this.network =
         new GrpcPeerNetwork(
             options,
-            scheduler == null ? time : scheduler,
-            time,
-            new Chance(self.memberId()),
+            scheduler == null ? lanes : scheduler,
+            new SystemTime(),
+            new SplitMixRng(self.memberId()),
             events,
             (what, cause) -> {
               events.add("exit " + what + ": " + cause);
@@ -152,7 +153,7 @@ final class TestMember implements AutoCloseable {
   @Override
   public void close() {
     network.stop();
-    time.close();
+    lanes.close();
   }
 
   private final class Watching implements Watcher {
@@ -179,29 +180,6 @@ final class TestMember implements AutoCloseable {
     @Override
     public void refused(long member, Refusal refusal, String reason) {
       events.add("refused " + member + " " + refusal);
-    }
-  }
-
-  private static final class Chance implements Rng {
-    private final SplittableRandom random;
-
-    Chance(long seed) {
-      random = new SplittableRandom(seed);
-    }
-
-    @Override
-    public long next() {
-      return random.nextLong();
-    }
-
-    @Override
-    public int below(int bound) {
-      return random.nextInt(bound);
-    }
-
-    @Override
-    public Rng split(String label) {
-      return new Chance(label.hashCode());
     }
   }
 }

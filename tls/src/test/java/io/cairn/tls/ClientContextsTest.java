@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cairn.conformancetests.tls.EnginePair;
 import io.cairn.spi.tls.TlsProvider;
 import io.cairn.tls.TlsOptions.Port;
+import io.cairn.virtualtime.VirtualLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,7 +25,7 @@ final class ClientContextsTest {
       new PemTlsProvider(
           new TlsOptions(Port.NONE, Port.NONE, Protocols.DEFAULT),
           new SteppedScheduler(),
-          new LogLines());
+          VirtualLog.SILENT);
 
   @TempDir Path directory;
 

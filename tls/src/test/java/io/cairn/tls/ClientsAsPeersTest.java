@@ -7,6 +7,7 @@ import io.cairn.spi.tls.TlsProvider;
 import io.cairn.spi.tls.TlsProvider.Role;
 import io.cairn.tls.TlsOptions.Checks;
 import io.cairn.tls.TlsOptions.Port;
+import io.cairn.virtualtime.VirtualLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -90,7 +91,7 @@ final class ClientsAsPeersTest {
                 port("peers", row.ofPeers(), row.peerChecks()),
                 Protocols.DEFAULT),
             scheduler,
-            new LogLines());
+            VirtualLog.SILENT);
     var _ = provider.open(Role.PEER_LISTENER);
     var _ = provider.open(Role.CLIENT_LISTENER);
     return provider;

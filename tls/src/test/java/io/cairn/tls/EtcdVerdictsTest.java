@@ -9,6 +9,7 @@ import io.cairn.conformancetests.tls.EnginePair;
 import io.cairn.spi.tls.TlsEngines;
 import io.cairn.spi.tls.TlsProvider.Role;
 import io.cairn.tls.TlsOptions.Port;
+import io.cairn.virtualtime.VirtualLog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ServerSocket;
@@ -181,7 +182,7 @@ final class EtcdVerdictsTest {
     Port port =
         new Port(own.listener(), own.dialer(), Optional.of(caFile), Optional.empty(), own.checks());
     return new PemTlsProvider(
-        new TlsOptions(port, port, Protocols.DEFAULT), new SteppedScheduler(), new LogLines());
+        new TlsOptions(port, port, Protocols.DEFAULT), new SteppedScheduler(), VirtualLog.SILENT);
   }
 
   private static boolean connects(SSLEngine client, SSLEngine server) {

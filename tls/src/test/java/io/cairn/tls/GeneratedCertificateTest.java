@@ -7,6 +7,7 @@ import io.cairn.certificates.PemFile;
 import io.cairn.spi.tls.TlsProvider.Role;
 import io.cairn.tls.TlsOptions.Checks;
 import io.cairn.tls.TlsOptions.Credentials;
+import io.cairn.virtualtime.VirtualLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +39,7 @@ final class GeneratedCertificateTest {
         new PemTlsProvider(
                 new TlsOptions(port, port, Protocols.DEFAULT),
                 new SteppedScheduler(),
-                new LogLines())
+                VirtualLog.SILENT)
             .open(Role.CLIENT_LISTENER);
     return Files.readString(files.certificate());
   }

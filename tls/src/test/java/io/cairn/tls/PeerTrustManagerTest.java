@@ -10,6 +10,7 @@ import io.cairn.conformancetests.tls.EnginePair;
 import io.cairn.spi.tls.TlsProvider.Role;
 import io.cairn.tls.CertificateAuthority.Purpose;
 import io.cairn.tls.TlsOptions.Checks;
+import io.cairn.virtualtime.VirtualLog;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -60,7 +61,7 @@ final class PeerTrustManagerTest {
   private void connect(Checks checks) throws Exception {
     CertificateFolder files = new CertificateFolder(folder);
     PemTlsProvider provider =
-        new PemTlsProvider(files.options(checks), new SteppedScheduler(), new LogLines());
+        new PemTlsProvider(files.options(checks), new SteppedScheduler(), VirtualLog.SILENT);
     assertThat(
             new EnginePair(
                     provider.open(Role.PEER_CONNECTION).engine("localhost", 1),

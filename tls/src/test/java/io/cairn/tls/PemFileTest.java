@@ -9,6 +9,7 @@ import io.cairn.certificates.PemFile;
 import io.cairn.conformancetests.tls.EnginePair;
 import io.cairn.spi.tls.TlsProvider.Role;
 import io.cairn.tls.TlsOptions.Credentials;
+import io.cairn.virtualtime.VirtualLog;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
@@ -55,7 +56,9 @@ final class PemFileTest {
             CertificateFolder.IDENTIFYING);
     PemTlsProvider provider =
         new PemTlsProvider(
-            new TlsOptions(port, port, Protocols.DEFAULT), new SteppedScheduler(), new LogLines());
+            new TlsOptions(port, port, Protocols.DEFAULT),
+            new SteppedScheduler(),
+            VirtualLog.SILENT);
 
     String come =
         new EnginePair(

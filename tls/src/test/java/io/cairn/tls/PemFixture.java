@@ -3,6 +3,7 @@ package io.cairn.tls;
 
 import io.cairn.conformancetests.tls.TlsFixture;
 import io.cairn.spi.tls.TlsProvider;
+import io.cairn.virtualtime.VirtualLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -21,7 +22,7 @@ final class PemFixture implements TlsFixture {
 
   private TlsProvider provider(CertificateFolder files) {
     return new PemTlsProvider(
-        files.options(CertificateFolder.IDENTIFYING), new SteppedScheduler(), new LogLines());
+        files.options(CertificateFolder.IDENTIFYING), new SteppedScheduler(), VirtualLog.SILENT);
   }
 
   @Override

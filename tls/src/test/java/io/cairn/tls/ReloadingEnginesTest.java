@@ -7,9 +7,11 @@ import static org.assertj.core.api.InstanceOfAssertFactories.DOUBLE;
 
 import io.cairn.certificates.PemFile;
 import io.cairn.conformancetests.tls.EnginePair;
-import io.cairn.spi.metrics.MetricSink;
+import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.tls.TlsEngines;
 import io.cairn.spi.tls.TlsProvider.Role;
+import io.cairn.virtualtime.Scrape;
+import io.cairn.virtualtime.VirtualLog;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -17,11 +19,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -37,7 +36,9 @@ final class ReloadingEnginesTest {
 
   @TempDir Path folder;
   private final SteppedScheduler scheduler = new SteppedScheduler();
-  private final LogLines log = new LogLines();
+  private final List<String> logged = new ArrayList<>();
+  private final EventLog log =
+      new VirtualLog(event -> logged.add(event.level() + " " + event.text()));
   private CertificateFolder files;
   private PemTlsProvider provider;
   private PemTlsProvider former;
@@ -85,11 +86,10 @@ final class ReloadingEnginesTest {
     CertificateAuthority brief = CertificateAuthority.create("brief", 2);
     files.write(brief, brief, NEXT);
     scheduler.step();
-    Map<String, Double> values = new TreeMap<>();
 
-    provider.collect(new Gauges(values));
+    Scrape scrape = Scrape.of(provider);
 
-    assertThat(values).values().first(DOUBLE).isBetween(1.9, 2.0);
+    assertThat(scrape.values()).values().first(DOUBLE).isBetween(1.9, 2.0);
   }
 
   @Test
@@ -188,33 +188,15 @@ final class ReloadingEnginesTest {
 
   @Test
   void daysUntilTheCertificateExpiresArePublished() {
-    Map<String, Double> values = new TreeMap<>();
 
-    provider.collect(new Gauges(values));
+    Scrape scrape = Scrape.of(provider);
 
-    assertThat(values)
-        .containsOnlyKeys("cairn_tls_certificate_days_left [role, peer listener]")
+    assertThat(scrape.samples()).extracting(Scrape.Sample::type).containsOnly("gauge");
+    assertThat(scrape.values())
+        .containsOnlyKeys("cairn_tls_certificate_days_left[role, peer listener]")
         .values()
         .first(DOUBLE)
         .isBetween(9.9, 10.0);
-  }
-
-  /** Keeps the values of gauges. */
-  private record Gauges(Map<String, Double> values) implements MetricSink {
-    @Override
-    public Values gauge(String name, String help) {
-      return (value, labels) -> values.put(name + " " + Arrays.toString(labels), value);
-    }
-
-    @Override
-    public Values counter(String name, String help) {
-      throw new AssertionError("there is no counter");
-    }
-
-    @Override
-    public Distributions histogram(String name, String help) {
-      throw new AssertionError("there is no histogram");
-    }
   }
 
   @Test
@@ -225,7 +207,7 @@ final class ReloadingEnginesTest {
     scheduler.step();
 
     assertThat(connect(former)).isEqualTo("hello");
-    assertThat(log.lines())
+    assertThat(logged)
         .filteredOn(line -> line.contains("cannot use changed TLS files"))
         .singleElement()
         .asString()
@@ -234,7 +216,7 @@ final class ReloadingEnginesTest {
     Files.writeString(files.certificate(), whole);
     scheduler.step();
     assertThat(connect(former)).isEqualTo("hello");
-    assertThat(log.lines().getLast()).startsWith("INFO loaded changed TLS files");
+    assertThat(logged.getLast()).startsWith("INFO loaded changed TLS files");
   }
 
   /**

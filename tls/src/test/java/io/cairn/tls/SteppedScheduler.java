@@ -3,6 +3,7 @@ package io.cairn.tls;
 
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
+import io.cairn.virtualtime.NamedLane;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,17 +13,7 @@ final class SteppedScheduler implements Scheduler {
 
   @Override
   public Lane lane(String name) {
-    return new Lane() {
-      @Override
-      public String name() {
-        return name;
-      }
-
-      @Override
-      public void execute(Runnable task) {
-        task.run();
-      }
-    };
+    return NamedLane.direct(name);
   }
 
   @Override

@@ -17,14 +17,13 @@ import io.cairn.apigrpc.service.ServiceBuilder;
 import io.cairn.apigrpc.wire.Reply;
 import io.cairn.http2.Http2Handler;
 import io.cairn.http2.Http2Options;
-import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.tracing.RequestTracer;
+import io.cairn.virtualtime.Scrape;
 import io.grpc.ServerServiceDefinition;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.util.concurrent.Ticker;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,29 +79,12 @@ final class CallMetricsTest {
 
   /** Returns the status codes of the completed puts. */
   private List<String> codes() {
-    List<String> codes = new ArrayList<>();
-    metrics.collect(
-        new MetricSink() {
-          @Override
-          public Values counter(String name, String help) {
-            return (value, labels) -> {
-              List<String> all = List.of(labels);
-              if (name.equals("grpc_server_handled_total") && all.contains("Put") && value > 0) {
-                codes.add(all.get(all.indexOf("grpc_code") + 1));
-              }
-            };
-          }
-
-          @Override
-          public Values gauge(String name, String help) {
-            return (_, _) -> {};
-          }
-
-          @Override
-          public Distributions histogram(String name, String help) {
-            return (_, _) -> {};
-          }
-        });
-    return codes;
+    return Scrape.of(metrics).samples().stream()
+        .filter(each -> each.type().equals("counter") && each.value() > 0)
+        .filter(each -> each.name().equals("grpc_server_handled_total"))
+        .map(Scrape.Sample::labels)
+        .filter(labels -> labels.contains("Put"))
+        .map(labels -> labels.get(labels.indexOf("grpc_code") + 1))
+        .toList();
   }
 }

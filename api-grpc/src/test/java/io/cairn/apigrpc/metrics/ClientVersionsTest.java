@@ -3,8 +3,7 @@ package io.cairn.apigrpc.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.spi.metrics.MetricSink;
-import java.util.ArrayList;
+import io.cairn.virtualtime.Scrape;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -35,24 +34,10 @@ final class ClientVersionsTest {
   }
 
   private List<String> counted() {
-    List<String> series = new ArrayList<>();
-    versions.collect(
-        new MetricSink() {
-          @Override
-          public Values counter(String name, String help) {
-            return (value, labels) -> series.add(value + " " + String.join(" ", labels));
-          }
-
-          @Override
-          public Values gauge(String name, String help) {
-            throw new AssertionError("not a gauge: " + name);
-          }
-
-          @Override
-          public Distributions histogram(String name, String help) {
-            throw new AssertionError("not a histogram: " + name);
-          }
-        });
-    return series;
+    List<Scrape.Sample> samples = Scrape.of(versions::collect).samples();
+    assertThat(samples).extracting(Scrape.Sample::type).containsOnly("counter");
+    return samples.stream()
+        .map(each -> each.value() + " " + String.join(" ", each.labels()))
+        .toList();
   }
 }

@@ -271,7 +271,7 @@ final class HttpConnectionHandlerTest {
     connection.send(get("/bug/" + where) + get("/"));
 
     assertThat(connection.received()).startsWith("HTTP/1.1 500 ").contains("HTTP/1.1 200 ");
-    assertThat(connection.log.errors).singleElement().asString().contains("planted");
+    assertThat(connection.errors).singleElement().asString().contains("planted");
   }
 
   @Test
@@ -282,7 +282,7 @@ final class HttpConnectionHandlerTest {
 
     assertThat(connection.received()).doesNotContain("0\r\n\r\n");
     assertThat(channel.isOpen()).isFalse();
-    assertThat(connection.log.errors).singleElement().asString().contains("planted");
+    assertThat(connection.errors).singleElement().asString().contains("planted");
   }
 
   @ParameterizedTest
@@ -295,8 +295,8 @@ final class HttpConnectionHandlerTest {
       reset.channel.pipeline().fireExceptionCaught(new IOException("Connection reset"));
       channel.pipeline().fireExceptionCaught(new IllegalStateException("planted"));
 
-      assertThat(reset.log.errors).isEmpty();
-      assertThat(connection.log.errors).singleElement().asString().contains("planted");
+      assertThat(reset.errors).isEmpty();
+      assertThat(connection.errors).singleElement().asString().contains("planted");
       assertThat(List.of(reset.channel, channel)).noneMatch(Channel::isOpen);
     }
   }
@@ -335,7 +335,7 @@ final class HttpConnectionHandlerTest {
     connection.send(frame(1, "{}"));
 
     assertThat(connection.received()).contains("{\"code\":13,");
-    assertThat(connection.log.errors).singleElement().asString().contains("planted");
+    assertThat(connection.errors).singleElement().asString().contains("planted");
   }
 
   @Test
@@ -343,6 +343,6 @@ final class HttpConnectionHandlerTest {
     connection.send(WEB_SOCKET.replace("Sec-WebSocket-Key", "Other"));
 
     assertThat(connection.received()).startsWith("HTTP/1.1 400 ");
-    assertThat(connection.log.errors).isEmpty();
+    assertThat(connection.errors).isEmpty();
   }
 }

@@ -4,12 +4,12 @@ package io.cairn.apihttp.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.apihttp.EmbeddedConnection;
-import io.cairn.apihttp.RecordingLog;
-import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
-import io.cairn.spi.environment.Scheduler.Cancellable;
 import io.cairn.spi.metrics.MetricRegistry;
 import io.cairn.spi.metrics.MetricSource;
+import io.cairn.virtualtime.VirtualLog;
+import io.cairn.virtualtime.VirtualTime;
+import io.cairn.virtualtime.WrappedLanes;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -19,31 +19,9 @@ final class MetricsEndpointTest {
 
   private final MetricRegistry registry = new MetricRegistry();
   private final List<Runnable> collections = new ArrayList<>();
+  private final Scheduler heldLanes = new WrappedLanes(new VirtualTime(), _ -> collections::add);
   private final MetricsEndpoint metrics =
-      new MetricsEndpoint(registry, new HeldLane(), new RecordingLog());
-
-  /** A lane that queues its tasks until the test runs them. */
-  private final class HeldLane implements Scheduler, Lane {
-    @Override
-    public Lane lane(String name) {
-      return this;
-    }
-
-    @Override
-    public Cancellable after(long delayNanos, Lane lane, Runnable task) {
-      throw new AssertionError("nothing is done later");
-    }
-
-    @Override
-    public String name() {
-      return "metrics";
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      collections.add(task);
-    }
-  }
+      new MetricsEndpoint(registry, heldLanes, VirtualLog.SILENT);
 
   private EmbeddedConnection scrapeWhileStarting() {
     EmbeddedConnection connection =

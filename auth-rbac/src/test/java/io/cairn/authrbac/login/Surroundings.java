@@ -11,6 +11,7 @@ import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.tls.TlsProvider;
+import io.cairn.virtualtime.NamedLane;
 import io.cairn.virtualtime.VirtualLog;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
@@ -88,21 +89,15 @@ public final class Surroundings implements Scheduler, TimeSource {
 
   @Override
   public Lane lane(String name) {
-    return new Lane() {
-      @Override
-      public String name() {
-        return name;
-      }
-
-      @Override
-      public void execute(Runnable task) {
-        if (holds) {
-          held.add(task);
-        } else {
-          task.run();
-        }
-      }
-    };
+    return new NamedLane(
+        name,
+        task -> {
+          if (holds) {
+            held.add(task);
+          } else {
+            task.run();
+          }
+        });
   }
 
   @Override

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.internal.InvariantViolation;
 import io.cairn.spi.store.Bytes;
+import io.cairn.virtualtime.ZeroRng;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -24,7 +25,7 @@ final class RaftCoreTest {
     return RaftCore.start(
         new Recovered(1, 0, state, THREE, 0, 0, 0, List.of(entries)),
         Settings.of(10),
-        new TestRng(0));
+        new ZeroRng());
   }
 
   private static Entry entry(long index, long term) {
@@ -144,9 +145,9 @@ final class RaftCoreTest {
 
   @Test
   void copyIsIndependent() {
-    RaftCore core = RaftCore.start(freshMember(1, votersOf(1)), Settings.of(10), new TestRng(0));
+    RaftCore core = RaftCore.start(freshMember(1, votersOf(1)), Settings.of(10), new ZeroRng());
     core.step(List.of());
-    RaftCore copy = core.copy(new TestRng(0));
+    RaftCore copy = core.copy(new ZeroRng());
     long before = core.fingerprint();
 
     copy.step(List.of(new Input.Persisted(1)));
@@ -159,7 +160,7 @@ final class RaftCoreTest {
 
   @Test
   void originsAreReturnedOnlyByProposer() {
-    RaftCore core = RaftCore.start(freshMember(1, votersOf(1)), Settings.of(10), new TestRng(0));
+    RaftCore core = RaftCore.start(freshMember(1, votersOf(1)), Settings.of(10), new ZeroRng());
     Object origin = new Object();
     core.step(List.of());
     core.step(List.of(new Input.Persisted(1)));

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.consensusraft.core.RaftCore;
 import io.cairn.consensusraft.core.Settings;
-import io.cairn.consensusraft.fakes.SilentLog;
-import io.cairn.spi.environment.Lane;
+import io.cairn.virtualtime.NamedLane;
 import io.cairn.virtualtime.VirtualDisk;
+import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualTime;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -21,33 +21,20 @@ final class IncarnationGuardTest {
   private final Deque<Runnable> writes = new ArrayDeque<>();
   private long boot;
 
-  /** The lane that writes the records. The test runs its tasks. */
-  private final class Records implements Lane {
-    @Override
-    public String name() {
-      return "peer-records";
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      writes.add(task);
-    }
-  }
-
   /** The records change with each heartbeat; their writes must not keep a slow disk busy. */
   @Test
   void slowDiskHasPausesBetweenWritesOfTheRecords() throws IOException {
     VirtualDisk disk = new VirtualDisk();
     disk.createDirectories("wal");
     PeerIncarnations records =
-        PeerIncarnations.open(new PeerIncarnationsFile(disk, "wal"), new SilentLog(), null);
+        PeerIncarnations.open(new PeerIncarnationsFile(disk, "wal"), VirtualLog.SILENT, null);
     IncarnationGuard guard =
         new IncarnationGuard(
             RaftCore.start(
                 freshMember(1, votersOf(1, 2, 3)), Settings.of(10), new VirtualTime(1).newRng()),
             7,
             records,
-            Records::new,
+            () -> new NamedLane("peer-records", writes::add),
             refusal -> {
               throw refusal;
             });

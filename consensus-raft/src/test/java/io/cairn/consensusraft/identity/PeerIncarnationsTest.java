@@ -5,12 +5,15 @@ import static io.cairn.consensusraft.core.CoreStates.votersOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cairn.consensusraft.fakes.SilentLog;
 import io.cairn.consensusraft.wire.FrameCodec.Sender;
+import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.store.Bytes;
 import io.cairn.virtualtime.VirtualDisk;
+import io.cairn.virtualtime.VirtualLog;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,7 +22,9 @@ final class PeerIncarnationsTest {
   private static final long MANY = 30_000;
 
   private final VirtualDisk disk = new VirtualDisk();
-  private final SilentLog log = new SilentLog();
+  private final List<String> logged = new CopyOnWriteArrayList<>();
+  private final EventLog log =
+      new VirtualLog(event -> logged.add(event.level() + " " + event.message()));
 
   private PeerIncarnations open() throws IOException {
     PeerIncarnations records =
@@ -120,7 +125,7 @@ final class PeerIncarnationsTest {
       records.met(2, 22, boot);
       records.save();
     }
-    int first = log.messages().size();
+    int first = logged.size();
     disk.failSyncs(false);
     records.save();
 
@@ -129,6 +134,6 @@ final class PeerIncarnationsTest {
     records.save();
 
     assertThat(first).isEqualTo(1);
-    assertThat(log.messages()).hasSize(2);
+    assertThat(logged).hasSize(2);
   }
 }

@@ -10,6 +10,7 @@ import io.cairn.spi.consensus.DropReason;
 import io.cairn.spi.consensus.Proposal;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.store.Bytes;
+import io.cairn.virtualtime.NamedLane;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -136,18 +137,7 @@ final class InboxTest {
   void closedInboxRefusesItems() {
     List<Boolean> offered = new ArrayList<>();
     List<Inbox> closing = new ArrayList<>();
-    Lane intruding =
-        new Lane() {
-          @Override
-          public String name() {
-            return "raft";
-          }
-
-          @Override
-          public void execute(Runnable task) {
-            offered.add(closing.getFirst().offer("late"));
-          }
-        };
+    Lane intruding = new NamedLane("raft", _ -> offered.add(closing.getFirst().offer("late")));
     closing.add(new Inbox(intruding, () -> {}, 1, 1));
     closing.getFirst().drained(WakeUpPolicy.NONE);
 

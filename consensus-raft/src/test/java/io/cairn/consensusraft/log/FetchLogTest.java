@@ -10,7 +10,6 @@ import io.cairn.consensusraft.core.EntryKind;
 import io.cairn.consensusraft.core.HardState;
 import io.cairn.consensusraft.core.SnapshotPoint;
 import io.cairn.consensusraft.fakes.ManualLane;
-import io.cairn.consensusraft.fakes.SilentLog;
 import io.cairn.consensusraft.wal.RecoveredLog;
 import io.cairn.consensusraft.wal.Wal;
 import io.cairn.consensusraft.wal.WalIdentity;
@@ -18,6 +17,7 @@ import io.cairn.consensusraft.wal.WalOptions;
 import io.cairn.spi.consensus.ConsensusOptions;
 import io.cairn.spi.store.Bytes;
 import io.cairn.virtualtime.VirtualDisk;
+import io.cairn.virtualtime.VirtualLog;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -40,7 +40,7 @@ final class FetchLogTest {
             .mapToObj(index -> Entry.of(index, 2, EntryKind.NOOP, Bytes.EMPTY))
             .toList();
     try (Wal wal =
-        Wal.open(disk, FILES, new WalIdentity(7, 1, 1), new ManualLane(), new SilentLog(), 0)) {
+        Wal.open(disk, FILES, new WalIdentity(7, 1, 1), new ManualLane(), VirtualLog.SILENT, 0)) {
       wal.append(new Persist(0, new HardState(3, 2, 4), point(4, 1), 0, entries));
       wal.sync();
     }
@@ -51,7 +51,7 @@ final class FetchLogTest {
   }
 
   private FetchLog open() {
-    return FetchLog.open(OPTIONS, FILES, disk, new ManualLane(), new SilentLog(), 0);
+    return FetchLog.open(OPTIONS, FILES, disk, new ManualLane(), VirtualLog.SILENT, 0);
   }
 
   private RecoveredLog adopt(SnapshotPoint point, long leaderTerm) throws IOException {

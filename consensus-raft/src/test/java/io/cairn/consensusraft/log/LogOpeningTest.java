@@ -4,7 +4,6 @@ package io.cairn.consensusraft.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.consensusraft.fakes.ManualLane;
-import io.cairn.consensusraft.fakes.SilentLog;
 import io.cairn.consensusraft.log.LogOpening.Opened;
 import io.cairn.consensusraft.wal.WalOptions;
 import io.cairn.spi.consensus.AppliedPoint;
@@ -13,6 +12,7 @@ import io.cairn.spi.consensus.ConfigurationChange.Kind;
 import io.cairn.spi.consensus.ConsensusOptions;
 import io.cairn.spi.store.Bytes;
 import io.cairn.virtualtime.VirtualDisk;
+import io.cairn.virtualtime.VirtualLog;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -42,7 +42,7 @@ final class LogOpeningTest {
         new WalOptions("wal", 16384, 2),
         disk,
         new ManualLane(),
-        new SilentLog(),
+        VirtualLog.SILENT,
         AppliedPoint.ZERO,
         0,
         Long.MAX_VALUE,

@@ -10,13 +10,14 @@ import io.cairn.consensusraft.core.EntryKind;
 import io.cairn.consensusraft.core.HardState;
 import io.cairn.consensusraft.core.Input;
 import io.cairn.consensusraft.fakes.ManualLane;
-import io.cairn.consensusraft.fakes.SilentLog;
 import io.cairn.consensusraft.wal.Wal;
 import io.cairn.consensusraft.wal.WalIdentity;
 import io.cairn.consensusraft.wal.WalOptions;
+import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.store.Bytes;
 import io.cairn.virtualtime.VirtualDisk;
+import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualTime;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -39,15 +40,15 @@ final class LogWorkTest {
         new WalOptions("member/wal", 8 << 20, 1),
         new WalIdentity(1, 1, 1),
         new ManualLane(),
-        new SilentLog(),
+        VirtualLog.SILENT,
         0);
   }
 
   private static LogWork workOn(Wal wal) {
-    return workOn(wal, new SilentLog(), new VirtualTime(1));
+    return workOn(wal, VirtualLog.SILENT, new VirtualTime(1));
   }
 
-  private static LogWork workOn(Wal wal, SilentLog events, TimeSource time) {
+  private static LogWork workOn(Wal wal, EventLog events, TimeSource time) {
     return new LogWork(
         wal,
         events,
@@ -83,7 +84,8 @@ final class LogWorkTest {
   void syncAboveOneSecondIsLoggedWhetherOrNotItOverlaps(long millis, int warnings)
       throws IOException {
     try (Wal wal = open()) {
-      SilentLog events = new SilentLog();
+      List<String> logged = new ArrayList<>();
+      EventLog events = new VirtualLog(event -> logged.add(event.level() + " " + event.message()));
       LogWork log = workOn(wal, events, new SteppingTime(millis));
 
       log.enqueue(persist(1, 10));
@@ -91,7 +93,7 @@ final class LogWorkTest {
       log.enqueue(persist(2, 10));
       var _ = log.beginSync(0, 1).get();
 
-      assertThat(events.messages()).isEqualTo(Collections.nCopies(warnings, "WARN slow fdatasync"));
+      assertThat(logged).isEqualTo(Collections.nCopies(warnings, "WARN slow fdatasync"));
     }
   }
 

@@ -65,6 +65,6 @@ final class AbstentionTest {
     refused.start();
 
     assertThat(refused.consensus().abstainsFor()).isEmpty();
-    assertThat(refused.log.messages()).anyMatch(line -> line.contains("votes again"));
+    assertThat(refused.logged).anyMatch(line -> line.contains("votes again"));
   }
 }

@@ -9,9 +9,9 @@ import io.cairn.consensusraft.core.Effects.RoleKind;
 import io.cairn.consensusraft.core.Input;
 import io.cairn.consensusraft.core.RaftCore;
 import io.cairn.consensusraft.core.Settings;
-import io.cairn.consensusraft.fakes.SilentLog;
 import io.cairn.consensusraft.runtime.RaftCluster.Member;
 import io.cairn.spi.consensus.ConsensusOptions;
+import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualNetwork;
 import io.cairn.virtualtime.ZeroRng;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ final class ElectionTickAdvanceTest {
   private final RaftCore core =
       RaftCore.start(freshMember(1, votersOf(1, 2, 3)), Settings.of(TICKS), new ZeroRng());
   private final ElectionTickAdvance electionTickAdvance =
-      new ElectionTickAdvance(core, TICKS, hastening(), self, new SilentLog());
+      new ElectionTickAdvance(core, TICKS, hastening(), self, VirtualLog.SILENT);
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
@@ -70,12 +70,12 @@ final class ElectionTickAdvanceTest {
       cluster.member(1).start();
       cluster.world.passMillis(10_000);
       long begun = cluster.world.nanos();
-      assertThat(cluster.member(1).log.messages()).noneMatch(line -> line.contains("fast-forward"));
+      assertThat(cluster.member(1).logged).noneMatch(line -> line.contains("fast-forward"));
 
       cluster.member(2).start();
       cluster.leader();
 
-      assertThat(cluster.member(2).log.messages()).anyMatch(line -> line.contains("fast-forward"));
+      assertThat(cluster.member(2).logged).anyMatch(line -> line.contains("fast-forward"));
       assertThat(cluster.world.nanos() - begun)
           .isLessThan((RaftCluster.ELECTION_MILLIS + 300) * 1_000_000L);
     }

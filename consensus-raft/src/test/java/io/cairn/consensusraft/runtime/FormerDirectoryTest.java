@@ -38,7 +38,7 @@ final class FormerDirectoryTest {
     write(cluster);
     assertThat(stray.consensus().status().leadership().leader()).isZero();
     for (Member member : cluster.members.values()) {
-      assertThat(member.log.messages()).anyMatch(line -> line.contains(OTHER_CLUSTER));
+      assertThat(member.logged).anyMatch(line -> line.contains(OTHER_CLUSTER));
     }
 
     stray.kill();

@@ -5,7 +5,6 @@ import static io.cairn.consensusraft.core.CoreStates.votersOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cairn.consensusraft.fakes.SilentLog;
 import io.cairn.consensusraft.identity.DirectoryEvidence;
 import io.cairn.consensusraft.identity.PeerIncarnations;
 import io.cairn.consensusraft.identity.PeerIncarnationsFile;
@@ -15,6 +14,7 @@ import io.cairn.consensusraft.wire.FrameCodec.Sender;
 import io.cairn.spi.consensus.ConfigurationChange.Kind;
 import io.cairn.spi.store.Bytes;
 import io.cairn.virtualtime.VirtualDisk;
+import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualTime;
 import java.io.IOException;
 import java.util.List;
@@ -333,13 +333,13 @@ final class IdentityTest {
   void recordsOfMembersSurviveRestart() throws IOException {
     VirtualDisk disk = new VirtualDisk();
     PeerIncarnationsFile file = new PeerIncarnationsFile(disk, "member/wal");
-    PeerIncarnations records = PeerIncarnations.open(file, new SilentLog(), null);
+    PeerIncarnations records = PeerIncarnations.open(file, VirtualLog.SILENT, null);
     records.know(votersOf(1, 2, 3));
     boolean first = records.admits(new Sender(2, 7, 5, 0));
     records.acknowledged(2, 100);
     records.save();
 
-    PeerIncarnations again = PeerIncarnations.open(file, new SilentLog(), null);
+    PeerIncarnations again = PeerIncarnations.open(file, VirtualLog.SILENT, null);
 
     assertThat(first).isTrue();
     assertThat(again.admits(new Sender(2, 7, 4, 200))).as("an earlier life").isFalse();
@@ -350,7 +350,7 @@ final class IdentityTest {
     assertThat(again.refuses(2, 7, 7, presenting(99, 1L))).contains("ends at entry 99");
     assertThat(again.refuses(2, 7, 7, presenting(100, 1L))).isNull();
     again.save();
-    PeerIncarnations later = PeerIncarnations.open(file, new SilentLog(), null);
+    PeerIncarnations later = PeerIncarnations.open(file, VirtualLog.SILENT, null);
     assertThat(later.refuses(2, 7, 7, presenting(100, 2L))).contains("another process");
     assertThat(later.refuses(2, 7, 8, presenting(100, 3L, 2L))).contains("another process");
     assertThat(later.refuses(2, 7, 8, presenting(100, 3L, 1L))).isNull();

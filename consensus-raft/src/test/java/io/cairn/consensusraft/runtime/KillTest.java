@@ -4,7 +4,6 @@ package io.cairn.consensusraft.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.consensusraft.fakes.RunSeeds;
-import io.cairn.consensusraft.fakes.SilentLog;
 import io.cairn.consensusraft.log.LogCompactor;
 import io.cairn.consensusraft.runtime.TestMachine.Command;
 import io.cairn.consensusraft.wal.WalOptions;
@@ -15,6 +14,7 @@ import io.cairn.spi.environment.Rng;
 import io.cairn.spi.store.Bytes;
 import io.cairn.virtualtime.MemberStopped;
 import io.cairn.virtualtime.VirtualDisk;
+import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualNetwork;
 import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayList;
@@ -144,7 +144,7 @@ final class KillTest {
         lanes,
         lanes,
         rng,
-        new SilentLog(),
+        VirtualLog.SILENT,
         (what, cause) -> {
           throw new AssertionError(what, cause);
         },

@@ -11,7 +11,6 @@ import io.cairn.consensusraft.core.Message;
 import io.cairn.consensusraft.core.RaftCore;
 import io.cairn.consensusraft.core.Settings;
 import io.cairn.consensusraft.fakes.ManualLane;
-import io.cairn.consensusraft.fakes.SilentLog;
 import io.cairn.consensusraft.inbox.Inbox;
 import io.cairn.consensusraft.log.LogCompactor;
 import io.cairn.consensusraft.log.LogPipeline;
@@ -23,6 +22,7 @@ import io.cairn.consensusraft.wal.WalOptions;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.store.Bytes;
 import io.cairn.virtualtime.VirtualDisk;
+import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualTime;
 import java.io.IOException;
 import java.util.List;
@@ -54,12 +54,12 @@ final class LogCompactorTest {
             new WalOptions("member/wal", 8192, 1),
             new WalIdentity(1, 1, 1),
             lane,
-            new SilentLog(),
+            VirtualLog.SILENT,
             0);
     log =
         new LogWork(
             wal,
-            new SilentLog(),
+            VirtualLog.SILENT,
             (what, cause) -> new AssertionError(what, cause),
             null,
             world,

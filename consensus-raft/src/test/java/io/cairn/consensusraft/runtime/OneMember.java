@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensusraft.runtime;
 
-import io.cairn.consensusraft.fakes.SilentLog;
 import io.cairn.consensusraft.log.LogCompactor;
 import io.cairn.consensusraft.wal.WalOptions;
 import io.cairn.spi.consensus.ConsensusOptions;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.virtualtime.VirtualDisk;
+import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualTime;
 import io.cairn.virtualtime.ZeroRng;
 
@@ -34,7 +34,7 @@ final class OneMember {
         lanes,
         lanes,
         new ZeroRng(),
-        new SilentLog(),
+        VirtualLog.SILENT,
         (what, cause) -> {
           throw new AssertionError(what, cause);
         },

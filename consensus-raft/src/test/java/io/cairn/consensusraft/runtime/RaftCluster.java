@@ -6,19 +6,20 @@ import io.cairn.consensusraft.core.CoreObserver;
 import io.cairn.consensusraft.core.Effects;
 import io.cairn.consensusraft.core.RaftCore;
 import io.cairn.consensusraft.core.Recovered;
-import io.cairn.consensusraft.fakes.SilentLog;
 import io.cairn.consensusraft.log.LogCompactor;
 import io.cairn.consensusraft.runtime.TestMachine.Command;
 import io.cairn.consensusraft.wal.WalOptions;
 import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusOptions;
-import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.store.Bytes;
 import io.cairn.virtualtime.VirtualDisk;
+import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualNetwork;
 import io.cairn.virtualtime.VirtualTime;
+import io.cairn.virtualtime.WrappedLanes;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -26,6 +27,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -157,7 +159,8 @@ final class RaftCluster {
     private final List<ConfigurationChange> founders;
     VirtualDisk disk = new VirtualDisk();
     ClusterMachine.Storage storage = new ClusterMachine.Storage();
-    final SilentLog log = new SilentLog();
+    final List<String> logged = new CopyOnWriteArrayList<>();
+    final EventLog log = new VirtualLog(event -> logged.add(event.level() + " " + event.message()));
     long incarnation;
     long boot;
 
@@ -239,34 +242,16 @@ final class RaftCluster {
 
     /** Delays the tasks of the log by {@link #logDelayMillis}. */
     private Scheduler withSlowLog(Scheduler life) {
-      return new Scheduler() {
-        @Override
-        public Lane lane(String name) {
-          Lane lane = life.lane(name);
-          return !name.equals("log")
-              ? lane
-              : new Lane() {
-                @Override
-                public String name() {
-                  return name;
+      return new WrappedLanes(
+          life,
+          lane ->
+              task -> {
+                if (logDelayMillis > 0 && lane.name().equals("log")) {
+                  life.after(logDelayMillis * 1_000_000, lane, task);
+                } else {
+                  lane.execute(task);
                 }
-
-                @Override
-                public void execute(Runnable task) {
-                  if (logDelayMillis == 0) {
-                    lane.execute(task);
-                  } else {
-                    life.after(logDelayMillis * 1_000_000, lane, task);
-                  }
-                }
-              };
-        }
-
-        @Override
-        public Cancellable after(long delayNanos, Lane lane, Runnable task) {
-          return life.after(delayNanos, lane, task);
-        }
-      };
+              });
     }
 
     /** Refuses another member as removed, as the kernel does. */

@@ -116,7 +116,7 @@ final class RaftClusterTest {
     applied(cluster, lost);
 
     assertThat(cluster.leader().id).isNotEqualTo(leader.id);
-    assertThat(follower.log.messages()).containsOnlyOnce("INFO lost leader");
+    assertThat(follower.logged).containsOnlyOnce("INFO lost leader");
     cluster.checker.checkEnd();
   }
 

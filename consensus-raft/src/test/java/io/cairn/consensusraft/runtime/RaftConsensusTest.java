@@ -4,7 +4,6 @@ package io.cairn.consensusraft.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cairn.consensusraft.fakes.SilentLog;
 import io.cairn.consensusraft.log.LogCompactor;
 import io.cairn.consensusraft.log.LogOpening;
 import io.cairn.consensusraft.runtime.TestMachine.Command;
@@ -18,6 +17,7 @@ import io.cairn.spi.consensus.DropReason;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.store.Bytes;
 import io.cairn.virtualtime.VirtualDisk;
+import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualNetwork;
 import io.cairn.virtualtime.VirtualTime;
 import java.time.Duration;
@@ -131,7 +131,7 @@ final class RaftConsensusTest {
   @Test
   void logCreatedForRestoredStateContinuesBehindIt() {
     AppliedPoint point = new AppliedPoint(4, 1, new Configuration(List.of(1L), List.of()));
-    LogOpening.begin(options(), OneMember.LOG, disk, lanes.lane("begin"), new SilentLog(), point);
+    LogOpening.begin(options(), OneMember.LOG, disk, lanes.lane("begin"), VirtualLog.SILENT, point);
 
     assertThat(consensus.truncatedIndex()).isEqualTo(4);
     restart(new TestMachine(disk, point));
@@ -153,7 +153,7 @@ final class RaftConsensusTest {
                 OneMember.LOG,
                 disk,
                 lanes.lane("begin"),
-                new SilentLog(),
+                VirtualLog.SILENT,
                 new AppliedPoint(4, 1, new Configuration(List.of(1L), List.of()))))
         .isInstanceOf(ConsensusException.class)
         .hasMessage("a log already exists");

@@ -6,11 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cairn.consensusraft.runtime.RaftCluster.Member;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.ConfigurationChange.Kind;
-import io.cairn.spi.metrics.MetricSink;
-import java.util.Arrays;
+import io.cairn.virtualtime.Scrape;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** Tests snapshots for members that lag too far to catch up from the log (C13 to C15). */
@@ -56,8 +54,8 @@ final class StateTransferTest {
     assertThat(catchesUp(lagging)).isTrue();
     cluster.world.passMillis(100); // The leader is told.
 
-    String to = " To " + Long.toHexString(lagging.id);
-    String from = " From " + Long.toHexString(leader.id);
+    String to = "[To, " + Long.toHexString(lagging.id) + "]";
+    String from = "[From, " + Long.toHexString(leader.id) + "]";
     assertThat(sending)
         .containsEntry("etcd_network_snapshot_send_inflights_total" + to, 1.0)
         .containsEntry("etcd_network_snapshot_send_success" + to, 0.0);
@@ -75,28 +73,7 @@ final class StateTransferTest {
    * Returns the metrics, keyed by name and labels. The value of a histogram is its sample count.
    */
   private static Map<String, Double> metricsOf(Member member) {
-    Map<String, Double> values = new TreeMap<>();
-    member
-        .consensus()
-        .collect(
-            new MetricSink() {
-              @Override
-              public Values counter(String name, String help) {
-                return (value, labels) -> values.put(name + " " + String.join(" ", labels), value);
-              }
-
-              @Override
-              public Values gauge(String name, String help) {
-                return counter(name, help);
-              }
-
-              @Override
-              public Distributions histogram(String name, String help) {
-                return (histogram, labels) ->
-                    counter(name, help).add(Arrays.stream(histogram.counts()).sum(), labels);
-              }
-            });
-    return values;
+    return Scrape.of(member.consensus()).values();
   }
 
   @Test

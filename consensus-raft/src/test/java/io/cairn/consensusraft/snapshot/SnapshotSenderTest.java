@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cairn.consensusraft.core.SnapshotPoint;
 import io.cairn.consensusraft.fakes.HandPlayedNetwork;
 import io.cairn.consensusraft.fakes.PlainMachine;
-import io.cairn.consensusraft.fakes.SilentLog;
 import io.cairn.consensusraft.wire.SnapshotMessage;
 import io.cairn.internal.LazyLane;
 import io.cairn.spi.consensus.AppliedPoint;
@@ -18,6 +17,7 @@ import io.cairn.spi.consensus.SnapshotSink;
 import io.cairn.spi.consensus.SnapshotSource;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.store.Bytes;
+import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +39,7 @@ final class SnapshotSenderTest {
           state::sendSnapshot,
           new Outcomes(),
           new SnapshotTransfers.Surroundings(
-              network, world, world, new OneNumber(), new SilentLog(), new TransferMetrics()),
+              network, world, world, new OneNumber(), VirtualLog.SILENT, new TransferMetrics()),
           new LazyLane(world, "snapshot"),
           0);
 

@@ -10,9 +10,9 @@ import io.cairn.consensusraft.core.EntryKind;
 import io.cairn.consensusraft.core.HardState;
 import io.cairn.consensusraft.core.SnapshotPoint;
 import io.cairn.consensusraft.fakes.ManualLane;
-import io.cairn.consensusraft.fakes.SilentLog;
 import io.cairn.spi.store.Bytes;
 import io.cairn.virtualtime.VirtualDisk;
+import io.cairn.virtualtime.VirtualLog;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,7 +91,7 @@ final class LogScript {
   private Wal open() throws IOException {
     background.clear();
     inFlight.clear();
-    return Wal.open(disk, OPTIONS, IDENTITY, background, new SilentLog(), 0);
+    return Wal.open(disk, OPTIONS, IDENTITY, background, VirtualLog.SILENT, 0);
   }
 
   /** Opens the log again after a crash, and checks its content. */

@@ -7,9 +7,9 @@ import io.cairn.consensusraft.core.Entry;
 import io.cairn.consensusraft.core.EntryKind;
 import io.cairn.consensusraft.fakes.ManualLane;
 import io.cairn.consensusraft.fakes.RunSeeds;
-import io.cairn.consensusraft.fakes.SilentLog;
 import io.cairn.spi.store.Bytes;
 import io.cairn.virtualtime.VirtualDisk;
+import io.cairn.virtualtime.VirtualLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -117,7 +117,7 @@ final class WalFuzzTest {
   private static RecoveredLog open(VirtualDisk disk) throws IOException {
     try (Wal wal =
         Wal.open(
-            disk, LogScript.OPTIONS, LogScript.IDENTITY, new ManualLane(), new SilentLog(), 0)) {
+            disk, LogScript.OPTIONS, LogScript.IDENTITY, new ManualLane(), VirtualLog.SILENT, 0)) {
       return wal.recovered();
     }
   }

@@ -12,13 +12,13 @@ import io.cairn.consensusraft.core.EntryKind;
 import io.cairn.consensusraft.core.HardState;
 import io.cairn.consensusraft.core.SnapshotPoint;
 import io.cairn.consensusraft.fakes.ManualLane;
-import io.cairn.consensusraft.fakes.SilentLog;
 import io.cairn.consensusraft.wire.Binding;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.DiskFile;
 import io.cairn.spi.store.Bytes;
 import io.cairn.virtualtime.MemberStopped;
 import io.cairn.virtualtime.VirtualDisk;
+import io.cairn.virtualtime.VirtualLog;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -82,7 +82,7 @@ final class WalTest {
       wal.sync();
     }
 
-    Wal wal = Wal.open(disk, OPTIONS, IDENTITY, background, new SilentLog(), 0, two - 1);
+    Wal wal = Wal.open(disk, OPTIONS, IDENTITY, background, VirtualLog.SILENT, 0, two - 1);
 
     assertThat(wal.recovered().entries())
         .extracting(Entry::isStored)
@@ -275,7 +275,7 @@ final class WalTest {
     long index = 0;
     for (int start = 0; start < 2; start++) {
       small.clear();
-      try (Wal wal = Wal.open(tracked, OPTIONS, IDENTITY, background, new SilentLog(), index)) {
+      try (Wal wal = Wal.open(tracked, OPTIONS, IDENTITY, background, VirtualLog.SILENT, index)) {
         for (int i = 0; i < 1500; i++) {
           append(wal, 7, 1, ++index);
           wal.sync();
@@ -504,7 +504,7 @@ final class WalTest {
         }
       }
       String left = rest.paths().toString();
-      try (Wal wal = Wal.open(rest, OPTIONS, IDENTITY, new ManualLane(), new SilentLog(), 0)) {
+      try (Wal wal = Wal.open(rest, OPTIONS, IDENTITY, new ManualLane(), VirtualLog.SILENT, 0)) {
         assertThat(wal.recovered().hardState()).as(left).isEqualTo(whole.hardState());
         assertThat(wal.recovered().entries()).as(left).isEqualTo(whole.entries());
         opened++;
@@ -562,14 +562,14 @@ final class WalTest {
       wal.sync();
     }
 
-    assertThatThrownBy(
-            () -> Wal.open(disk, OPTIONS, new WalIdentity(1, 2, 4), background, new SilentLog(), 0))
+    assertThatThrownBy(() ->
+            Wal.open(disk, OPTIONS, new WalIdentity(1, 2, 4), background, VirtualLog.SILENT, 0))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("belongs to");
   }
 
   private Wal open(long after) throws IOException {
-    return Wal.open(disk, OPTIONS, IDENTITY, background, new SilentLog(), after);
+    return Wal.open(disk, OPTIONS, IDENTITY, background, VirtualLog.SILENT, after);
   }
 
   /** Fills more than three segments; returns the last index. */

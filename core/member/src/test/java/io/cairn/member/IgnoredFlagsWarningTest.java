@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.store.Member;
+import io.cairn.virtualtime.VirtualLog;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -48,20 +49,10 @@ final class IgnoredFlagsWarningTest {
       Map<String, List<String>> initial, String advertised, List<Member> members) {
     StringBuilder written = new StringBuilder();
     EventLog log =
-        new EventLog() {
-          @Override
-          public boolean writes(Level level) {
-            return true;
-          }
-
-          @Override
-          public void log(Level level, String message, Field... fields) {
-            written.append(message);
-            for (Field each : fields) {
-              written.append(" " + each.name() + "=" + each.value());
-            }
-          }
-        };
+        new VirtualLog(event -> {
+          written.append(event.message());
+          event.fields().forEach(each -> written.append(" " + each.name() + "=" + each.value()));
+        });
     IgnoredFlagsWarning.warn(
         new InitialCluster("a", initial, false, "t", List.of(advertised)),
         0xa1,

@@ -10,13 +10,13 @@ import io.cairn.distribution.Distribution;
 import io.cairn.distribution.EmbeddedServer;
 import io.cairn.networkgrpc.GrpcNetworkPlugin;
 import io.cairn.spi.metrics.MetricRegistry;
-import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageOptions;
+import io.cairn.virtualtime.Scrape;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -119,26 +119,11 @@ final class EngineMetricSourceTest {
     }
 
     List<String> scrape() {
-      Names names = new Names(new ArrayList<>());
-      registry.join().collect(names, (_, failure) -> names.all().add(failure.toString()));
-      return names.all();
-    }
-  }
-
-  private record Names(List<String> all) implements MetricSink {
-    @Override
-    public Values counter(String name, String help) {
-      return (_, _) -> all.add("counter " + name);
-    }
-
-    @Override
-    public Values gauge(String name, String help) {
-      return (_, _) -> all.add("gauge " + name);
-    }
-
-    @Override
-    public Distributions histogram(String name, String help) {
-      return (_, _) -> all.add("histogram " + name);
+      List<String> all = new ArrayList<>();
+      Scrape scrape = new Scrape();
+      registry.join().collect(scrape, (_, failure) -> all.add(failure.toString()));
+      scrape.samples().forEach(each -> all.add(each.type() + " " + each.name()));
+      return all;
     }
   }
 }

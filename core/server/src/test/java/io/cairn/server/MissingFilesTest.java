@@ -19,6 +19,7 @@ import io.cairn.spi.store.BackupStream;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.PutRequest;
+import io.cairn.virtualtime.VirtualLog;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -176,19 +177,11 @@ final class MissingFilesTest {
     CompletableFuture<String> found = new CompletableFuture<>();
     CompletableFuture<Server> created = new CompletableFuture<>();
     EventLog log =
-        new EventLog() {
-          @Override
-          public boolean writes(Level level) {
-            return true;
+        new VirtualLog(event -> {
+          if (event.message().equals("now serving peer traffic")) {
+            found.complete(describe((Kernel) created.join().store()));
           }
-
-          @Override
-          public void log(Level level, String message, Field... fields) {
-            if (message.equals("now serving peer traffic")) {
-              found.complete(describe((Kernel) created.join().store()));
-            }
-          }
-        };
+        });
     Server server = Server.of(config, log);
     created.complete(server);
     StartResult result = server.attempt(Optional.empty(), found);

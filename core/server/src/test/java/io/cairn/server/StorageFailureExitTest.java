@@ -4,8 +4,8 @@ package io.cairn.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.storage.StorageException;
+import io.cairn.virtualtime.VirtualLog;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,22 +15,10 @@ final class StorageFailureExitTest {
     private static final long serialVersionUID = 1L;
   }
 
-  private final class Recorder implements EventLog {
-    @Override
-    public boolean writes(Level level) {
-      return true;
-    }
-
-    @Override
-    public void log(Level level, String message, Field... fields) {
-      done.add(level + " " + message);
-    }
-  }
-
   private final List<String> done = new ArrayList<>();
   private final StorageFailureExit exit =
       new StorageFailureExit(
-          new Recorder(),
+          new VirtualLog(event -> done.add(event.level() + " " + event.message())),
           (what, cause) -> {
             done.add("halted: " + what);
             throw new Halted();

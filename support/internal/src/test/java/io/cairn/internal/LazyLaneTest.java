@@ -3,8 +3,9 @@ package io.cairn.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
+import io.cairn.virtualtime.VirtualTime;
+import io.cairn.virtualtime.WrappedLanes;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,18 +14,12 @@ final class LazyLaneTest {
   private final List<String> events = new ArrayList<>();
 
   private final Scheduler scheduler =
-      new Scheduler() {
-        @Override
-        public Lane lane(String name) {
-          events.add("created " + name);
-          return new DirectLane(name);
-        }
-
-        @Override
-        public Cancellable after(long delayNanos, Lane lane, Runnable task) {
-          throw new UnsupportedOperationException();
-        }
-      };
+      new WrappedLanes(
+          new VirtualTime(),
+          lane -> {
+            events.add("created " + lane.name());
+            return Runnable::run;
+          });
 
   @Test
   void laneIsCreatedOnceByTheFirstTask() {
@@ -37,12 +32,5 @@ final class LazyLaneTest {
 
     assertThat(lane.isCreated()).isTrue();
     assertThat(events).containsExactly("created rare", "first", "second");
-  }
-
-  private record DirectLane(String name) implements Lane {
-    @Override
-    public void execute(Runnable task) {
-      task.run();
-    }
   }
 }

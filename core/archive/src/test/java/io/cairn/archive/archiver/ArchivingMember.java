@@ -33,7 +33,6 @@ import io.cairn.spi.auth.AccessTable;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.auth.RoleRecord;
 import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageView;
@@ -48,6 +47,7 @@ import io.cairn.spi.store.KeyValueFormat;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.tracing.RequestTracer;
+import io.cairn.virtualtime.Scrape;
 import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualObjectStore;
 import io.cairn.virtualtime.VirtualTime;
@@ -365,27 +365,7 @@ final class ArchivingMember implements AutoCloseable {
 
   /** The value of a metric; the sum if it has labels. */
   double metric(String name) {
-    double[] sum = {0};
-    archiver()
-        .status()
-        .collect(
-            new MetricSink() {
-              @Override
-              public Values counter(String found, String help) {
-                return gauge(found, help);
-              }
-
-              @Override
-              public Values gauge(String found, String help) {
-                return (value, _) -> sum[0] += found.equals("cairn_archive_" + name) ? value : 0;
-              }
-
-              @Override
-              public Distributions histogram(String found, String help) {
-                throw new AssertionError("the archiver has no histograms");
-              }
-            });
-    return sum[0];
+    return Scrape.of(archiver().status()).sum("cairn_archive_" + name);
   }
 
   <R> R done(CompletionStage<R> stage) {
@@ -484,7 +464,7 @@ final class ArchivingMember implements AutoCloseable {
             guard.access(),
             guard.authenticator()),
         new Kernel.Environment(
-            new BlockingLanes(life),
+            BlockingLanes.of(life),
             new WallClock(),
             new SplitMixRng(random.nextLong()),
             new VirtualLog(event -> logged.add(event.text())),

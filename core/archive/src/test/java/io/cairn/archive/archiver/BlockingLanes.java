@@ -3,28 +3,26 @@ package io.cairn.archive.archiver;
 
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
+import io.cairn.virtualtime.WrappedLanes;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.Executor;
 
 /**
  * Virtual lanes on which a task can block by advancing the time. The other lanes continue
  * meanwhile, but the later tasks of the same lane wait.
  */
-record BlockingLanes(Scheduler virtual) implements Scheduler {
-  @Override
-  public Lane lane(String name) {
-    Lane lane = virtual.lane(name);
-    return new Lane() {
-      // The running task, followed by the tasks that it blocks.
-      private final Deque<Runnable> due = new ArrayDeque<>();
+final class BlockingLanes {
+  private BlockingLanes() {}
 
-      @Override
-      public String name() {
-        return name;
-      }
+  static Scheduler of(Scheduler virtual) {
+    return new WrappedLanes(virtual, BlockingLanes::blocking);
+  }
 
-      @Override
-      public void execute(Runnable task) {
+  private static Executor blocking(Lane lane) {
+    // The running task, followed by the tasks that it blocks.
+    Deque<Runnable> due = new ArrayDeque<>();
+    return task ->
         lane.execute(() -> {
           boolean blocked = !due.isEmpty();
           due.add(task);
@@ -33,12 +31,5 @@ record BlockingLanes(Scheduler virtual) implements Scheduler {
             due.removeFirst();
           }
         });
-      }
-    };
-  }
-
-  @Override
-  public Cancellable after(long delayNanos, Lane lane, Runnable task) {
-    return virtual.after(delayNanos, lane, task);
   }
 }

@@ -15,7 +15,6 @@ import io.cairn.kernel.peer.PeerResponse;
 import io.cairn.kernel.request.PendingResult;
 import io.cairn.kernel.virtual.KernelWorld;
 import io.cairn.kernel.virtual.LocalNetwork;
-import io.cairn.kernel.virtual.Metrics;
 import io.cairn.kernel.virtual.NamedCallers;
 import io.cairn.kernel.virtual.TestOptions;
 import io.cairn.spi.storage.StorageException;
@@ -34,6 +33,7 @@ import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.TxnRequest;
+import io.cairn.virtualtime.Scrape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -251,7 +251,7 @@ final class QuotaTest {
   void compressionCountsAndAnOldReadingRefusesNothing() {
     world.engine().compress(2);
     int created = fillSlowly(0);
-    assertThat(Metrics.sum(world.kernel(), "cairn_retained_bytes")).isGreaterThan(1.7 * QUOTA);
+    assertThat(Scrape.of(world.kernel()).sum("cairn_retained_bytes")).isGreaterThan(1.7 * QUOTA);
 
     world.engine().compress(3);
     assertThat(admits("/queue/" + created, LARGE)).as("the reading is current").isFalse();
@@ -407,9 +407,9 @@ final class QuotaTest {
     assertThat(admits("/registry/maps/" + created, LARGE)).isFalse();
     assertThat(warnings()).hasSize(2);
     world.time.passMillis(120_000);
-    assertThat(Metrics.sum(world.kernel(), "cairn_refused_prefix")).isOne();
+    assertThat(Scrape.of(world.kernel()).sum("cairn_refused_prefix")).isOne();
     world.time.passMillis(1);
-    assertThat(Metrics.sum(world.kernel(), "cairn_refused_prefix")).isZero();
+    assertThat(Scrape.of(world.kernel()).sum("cairn_refused_prefix")).isZero();
   }
 
   @Test

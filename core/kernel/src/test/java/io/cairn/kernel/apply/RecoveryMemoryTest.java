@@ -12,10 +12,10 @@ import io.cairn.kernel.lease.LeaseRegistry;
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.kernel.virtual.KernelWorld;
 import io.cairn.spi.auth.AccessControl;
-import io.cairn.spi.environment.Lane;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.PutRequest;
+import io.cairn.virtualtime.NamedLane;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;
 
@@ -74,18 +74,6 @@ final class RecoveryMemoryTest {
         index,
         new ReplicatedState.Registries(
             new LeaseRegistry(), new MemberRegistry(), new AlarmRegistry(), AccessControl.open()),
-        Collections.nCopies(lanes, new InlineLane()));
-  }
-
-  private record InlineLane() implements Lane {
-    @Override
-    public String name() {
-      return "inline";
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      task.run();
-    }
+        Collections.nCopies(lanes, NamedLane.direct("inline")));
   }
 }

@@ -3,16 +3,17 @@ package io.cairn.kernel.image;
 
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.DiskFile;
+import io.cairn.virtualtime.ForwardingDisk;
+import io.cairn.virtualtime.ForwardingFile;
 import io.cairn.virtualtime.VirtualDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 
 /**
  * A disk with configurable free space. It calls test hooks before each write and each sync of a new
  * file.
  */
-final class ImageDisk implements Disk {
+final class ImageDisk implements ForwardingDisk {
   final VirtualDisk files;
   long freeBytes = Long.MAX_VALUE;
   boolean failsWrites;
@@ -24,17 +25,17 @@ final class ImageDisk implements Disk {
   }
 
   @Override
-  public DiskFile open(String path) throws IOException {
-    return files.open(path);
+  public Disk delegate() {
+    return files;
   }
 
   @Override
   public DiskFile create(String path) throws IOException {
     DiskFile file = files.create(path);
-    return new DiskFile() {
+    return new ForwardingFile() {
       @Override
-      public int read(long at, ByteBuffer target) throws IOException {
-        return file.read(at, target);
+      public DiskFile delegate() {
+        return file;
       }
 
       @Override
@@ -47,56 +48,11 @@ final class ImageDisk implements Disk {
       }
 
       @Override
-      public void truncate(long size) throws IOException {
-        file.truncate(size);
-      }
-
-      @Override
       public void sync() throws IOException {
         beforeSync.run();
         file.sync();
       }
-
-      @Override
-      public long size() throws IOException {
-        return file.size();
-      }
-
-      @Override
-      public void close() throws IOException {
-        file.close();
-      }
     };
-  }
-
-  @Override
-  public boolean exists(String path) {
-    return files.exists(path);
-  }
-
-  @Override
-  public void rename(String from, String to) throws IOException {
-    files.rename(from, to);
-  }
-
-  @Override
-  public void remove(String path) {
-    files.remove(path);
-  }
-
-  @Override
-  public void createDirectories(String path) {
-    files.createDirectories(path);
-  }
-
-  @Override
-  public List<String> list(String directory) {
-    return files.list(directory);
-  }
-
-  @Override
-  public void syncDirectory(String directory) throws IOException {
-    files.syncDirectory(directory);
   }
 
   @Override

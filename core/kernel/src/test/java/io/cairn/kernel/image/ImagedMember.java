@@ -47,7 +47,7 @@ final class ImagedMember implements AutoCloseable {
   }
 
   boolean hasImage() {
-    return disk.exists(ImageLocation.PATH);
+    return disk.files.exists(ImageLocation.PATH);
   }
 
   /** Adds keys that fill several leaves. */

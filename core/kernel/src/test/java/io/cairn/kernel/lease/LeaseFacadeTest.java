@@ -11,19 +11,17 @@ import io.cairn.kernel.peer.LeaderForwarder;
 import io.cairn.kernel.request.Availability;
 import io.cairn.kernel.virtual.MobileCall;
 import io.cairn.spi.consensus.Leadership;
-import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.LeaseService.KeptAlive;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
+import io.cairn.virtualtime.Scrape;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
@@ -346,25 +344,9 @@ final class LeaseFacadeTest {
   }
 
   private double expired() {
-    Map<String, Double> counters = new HashMap<>();
-    world.leases.collect(
-        new MetricSink() {
-          @Override
-          public Values counter(String name, String help) {
-            return (value, _) -> counters.put(name, value);
-          }
-
-          @Override
-          public Values gauge(String name, String help) {
-            throw new AssertionError("not a gauge: " + name);
-          }
-
-          @Override
-          public Distributions histogram(String name, String help) {
-            return (_, _) -> {};
-          }
-        });
-    return counters.getOrDefault("etcd_debugging_server_lease_expired_total", -1.0);
+    Scrape scrape = Scrape.of(world.leases::collect);
+    assertThat(scrape.samples()).extracting(Scrape.Sample::type).doesNotContain("gauge");
+    return scrape.values().getOrDefault("etcd_debugging_server_lease_expired_total[]", -1.0);
   }
 
   @Test

@@ -26,7 +26,6 @@ import io.cairn.spi.consensus.SharedLogConsensus;
 import io.cairn.spi.consensus.SnapshotSource;
 import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.environment.EventLog;
-import io.cairn.spi.environment.Lane;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageView;
@@ -35,6 +34,7 @@ import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
+import io.cairn.virtualtime.NamedLane;
 import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayList;
@@ -69,8 +69,8 @@ final class DamagedStorageTest {
         status,
         sharesLog ? new SharedLog(leader) : new Transfers(leader),
         network,
-        new TaskGroup(time, new Recorder()),
-        new Recorder(),
+        new TaskGroup(time, new NamedLane("background", tasks::add)),
+        new NamedLane("background", tasks::add),
         new VirtualLog(event -> logged.add(event.level())),
         rebuild);
   }
@@ -280,18 +280,6 @@ final class DamagedStorageTest {
 
       assertThat(world.logged)
           .anyMatch(line -> line.startsWith("the storage of this member is damaged"));
-    }
-  }
-
-  private final class Recorder implements Lane {
-    @Override
-    public String name() {
-      return "background";
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      tasks.add(task);
     }
   }
 

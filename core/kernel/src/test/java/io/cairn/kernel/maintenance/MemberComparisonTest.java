@@ -11,12 +11,12 @@ import io.cairn.kernel.snapshot.TestMember;
 import io.cairn.kernel.virtual.CrashingEngine;
 import io.cairn.kernel.virtual.LocalNetwork;
 import io.cairn.kernel.virtual.MemoryEngines;
-import io.cairn.kernel.virtual.Metrics;
 import io.cairn.spi.consensus.Configuration;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.Member;
+import io.cairn.virtualtime.Scrape;
 import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -110,7 +110,7 @@ final class MemberComparisonTest {
     compact();
 
     assertThat(alarms()).isEmpty();
-    assertThat(Metrics.sum(leader.kernel, "cairn_members_equal_timestamp_seconds")).isPositive();
+    assertThat(Scrape.of(leader.kernel).sum("cairn_members_equal_timestamp_seconds")).isPositive();
   }
 
   @Test

@@ -9,10 +9,10 @@ import io.cairn.kernel.snapshot.KernelCluster;
 import io.cairn.kernel.snapshot.TestMember;
 import io.cairn.kernel.virtual.CrashingEngine;
 import io.cairn.kernel.virtual.MemoryEngines;
-import io.cairn.kernel.virtual.Metrics;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
+import io.cairn.virtualtime.Scrape;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -170,6 +170,6 @@ final class WindowComparisonTest {
   }
 
   private static long equalSeconds(TestMember member) {
-    return (long) Metrics.sum(member.kernel, "cairn_members_equal_timestamp_seconds");
+    return (long) Scrape.of(member.kernel).sum("cairn_members_equal_timestamp_seconds");
   }
 }

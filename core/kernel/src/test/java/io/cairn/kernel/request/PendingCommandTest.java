@@ -8,17 +8,13 @@ import io.cairn.kernel.metrics.RequestMetrics;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.consensus.DropReason;
-import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
+import io.cairn.virtualtime.Scrape;
 import io.cairn.virtualtime.VirtualTime;
-import java.util.Arrays;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 final class PendingCommandTest {
@@ -39,7 +35,7 @@ final class PendingCommandTest {
     revoke().dropped(DropReason.NO_LEADER);
 
     assertThat(refused).isCompletedExceptionally();
-    assertThat(values())
+    assertThat(Scrape.of(metrics::collect).values())
         .containsEntry(REVOKES.formatted("true"), 1.0)
         .containsEntry(REVOKES.formatted("false"), 1.0)
         .containsEntry("etcd_server_proposals_failed_total[]", 1.0);
@@ -55,28 +51,5 @@ final class PendingCommandTest {
         Bytes.EMPTY,
         null,
         metrics);
-  }
-
-  private Map<String, Double> values() {
-    Map<String, Double> values = new TreeMap<>();
-    metrics.collect(
-        new MetricSink() {
-          @Override
-          public Values counter(String name, String help) {
-            return (value, labels) -> values.put(name + Arrays.toString(labels), value);
-          }
-
-          @Override
-          public Values gauge(String name, String help) {
-            return counter(name, help);
-          }
-
-          @Override
-          public Distributions histogram(String name, String help) {
-            return (histogram, labels) ->
-                counter(name, help).add(LongStream.of(histogram.counts()).sum(), labels);
-          }
-        });
-    return values;
   }
 }

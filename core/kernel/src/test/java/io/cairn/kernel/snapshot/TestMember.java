@@ -35,10 +35,12 @@ import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.tracing.RequestTracer;
 import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualTime;
+import io.cairn.virtualtime.WrappedLanes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -56,7 +58,7 @@ public final class TestMember implements AutoCloseable {
   public final VirtualTime time;
   final Consensus consensus;
   public final Kernel kernel;
-  private final Life life;
+  private volatile boolean alive = true;
 
   TestMember(
       Scheduler lanes,
@@ -69,7 +71,6 @@ public final class TestMember implements AutoCloseable {
     long id = options.memberId();
     this.time = time;
     this.consensus = consensus;
-    this.life = new Life(lanes);
     this.kernel =
         Kernel.open(
             options,
@@ -82,7 +83,7 @@ public final class TestMember implements AutoCloseable {
                 AccessControl.open(),
                 (caller, view) -> CompletableFuture.completedFuture(Identity.ANONYMOUS)),
             new Kernel.Environment(
-                life,
+                new WrappedLanes(lanes, this::whileAlive),
                 time,
                 new SplitMixRng(id),
                 new VirtualLog(event -> logged.add(event.message())),
@@ -245,7 +246,7 @@ public final class TestMember implements AutoCloseable {
   /** Terminates this run as a power failure would, but frees the run's memory. */
   public void kill() {
     consensus.stop();
-    life.alive = false;
+    alive = false;
     kernel.close();
   }
 
@@ -256,38 +257,13 @@ public final class TestMember implements AutoCloseable {
     kernel.close();
   }
 
-  /** A scheduler for one run. Pending tasks are dropped when the run terminates. */
-  private static final class Life implements Scheduler {
-    private final Scheduler lanes;
-    private volatile boolean alive = true;
-
-    Life(Scheduler lanes) {
-      this.lanes = lanes;
-    }
-
-    @Override
-    public Lane lane(String name) {
-      Lane lane = lanes.lane(name);
-      return new Lane() {
-        @Override
-        public String name() {
-          return name;
-        }
-
-        @Override
-        public void execute(Runnable task) {
-          lane.execute(() -> {
-            if (alive) {
-              task.run();
-            }
-          });
-        }
-      };
-    }
-
-    @Override
-    public Cancellable after(long delayNanos, Lane lane, Runnable task) {
-      return lanes.after(delayNanos, lane, task);
-    }
+  /** Drops the tasks that are pending when the run terminates. */
+  private Executor whileAlive(Lane lane) {
+    return task ->
+        lane.execute(() -> {
+          if (alive) {
+            task.run();
+          }
+        });
   }
 }

@@ -3,7 +3,7 @@ package io.cairn.kernel.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.kernel.virtual.Metrics;
+import io.cairn.virtualtime.Scrape;
 import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ final class ThrottlingTest {
       time.passMillis(10_000);
     }
 
-    assertThat(Metrics.sum(throttling, "cairn_storage_throttled_seconds_total")).isEqualTo(2);
+    assertThat(Scrape.of(throttling).sum("cairn_storage_throttled_seconds_total")).isEqualTo(2);
     assertThat(logged).isEmpty();
   }
 

@@ -10,6 +10,8 @@ import io.cairn.spi.environment.DiskFile;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
+import io.cairn.virtualtime.ForwardingDisk;
+import io.cairn.virtualtime.ForwardingFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -164,7 +166,7 @@ public final class FaultyHome {
   }
 
   /** Moving the directory of an engine moves its content. */
-  private final class FaultyDisk implements Disk {
+  private final class FaultyDisk implements ForwardingDisk {
     private final Disk disk = FileDisk.withoutSync(root);
 
     private void step() throws IOException {
@@ -182,18 +184,18 @@ public final class FaultyHome {
     }
 
     @Override
-    public DiskFile open(String path) throws IOException {
-      return disk.open(path);
+    public Disk delegate() {
+      return disk;
     }
 
     @Override
     public DiskFile create(String path) throws IOException {
       step();
       DiskFile file = disk.create(path);
-      return new DiskFile() {
+      return new ForwardingFile() {
         @Override
-        public int read(long at, ByteBuffer target) throws IOException {
-          return file.read(at, target);
+        public DiskFile delegate() {
+          return file;
         }
 
         @Override
@@ -210,22 +212,7 @@ public final class FaultyHome {
         public void sync() throws IOException {
           change(file::sync);
         }
-
-        @Override
-        public long size() throws IOException {
-          return file.size();
-        }
-
-        @Override
-        public void close() throws IOException {
-          file.close();
-        }
       };
-    }
-
-    @Override
-    public boolean exists(String path) throws IOException {
-      return disk.exists(path);
     }
 
     @Override
@@ -244,11 +231,6 @@ public final class FaultyHome {
     @Override
     public void createDirectories(String path) throws IOException {
       change(() -> disk.createDirectories(path));
-    }
-
-    @Override
-    public List<String> list(String directory) throws IOException {
-      return disk.list(directory);
     }
 
     @Override

@@ -3,8 +3,10 @@ package io.cairn.kernel.virtual;
 
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
+import io.cairn.virtualtime.WrappedLanes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 
 /** Holds back the tasks of a lane, as a long task before them would. */
 public final class LaneStalls {
@@ -24,33 +26,15 @@ public final class LaneStalls {
   }
 
   Scheduler of(Scheduler scheduler) {
-    return new Scheduler() {
-      @Override
-      public Lane lane(String name) {
-        return stalling(scheduler.lane(name));
-      }
-
-      @Override
-      public Cancellable after(long delayNanos, Lane lane, Runnable task) {
-        return scheduler.after(delayNanos, lane, task);
-      }
-    };
+    return new WrappedLanes(scheduler, this::stalling);
   }
 
-  private Lane stalling(Lane lane) {
-    return new Lane() {
-      @Override
-      public String name() {
-        return lane.name();
-      }
-
-      @Override
-      public void execute(Runnable task) {
-        if (name().equals(stalled)) {
-          held.add(() -> lane.execute(task));
-        } else {
-          lane.execute(task);
-        }
+  private Executor stalling(Lane lane) {
+    return task -> {
+      if (lane.name().equals(stalled)) {
+        held.add(() -> lane.execute(task));
+      } else {
+        lane.execute(task);
       }
     };
   }

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.memory.MemoryAccount;
-import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.WatchMessage;
@@ -23,20 +22,7 @@ final class WatchMemoryTest {
   private static final int CAPACITY = 1 << 20;
   private static final int IDLE_BYTES_MAX = 3 * MemoryAccount.SPARE_BYTES;
 
-  private record ChargedCall(MemoryAccount memory) implements Caller.Call {
-    @Override
-    public boolean ended() {
-      return false;
-    }
-
-    @Override
-    public void onEnd(Runnable action) {}
-
-    @Override
-    public AnswerRoom room() {
-      return AnswerRoom.UNBOUNDED;
-    }
-  }
+  private record ChargedCall(MemoryAccount memory) implements Caller.Endless {}
 
   private final WatchWorld world = new WatchWorld(1 << 20);
   private final ClientMemory memory = new ClientMemory(CAPACITY, () -> 0, VirtualLog.SILENT);

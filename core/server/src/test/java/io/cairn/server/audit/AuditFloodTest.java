@@ -14,7 +14,6 @@ import io.cairn.server.audit.Recorder.What;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.auth.UserRecord;
 import io.cairn.spi.environment.EventLog;
-import io.cairn.spi.environment.Lane;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthService;
 import io.cairn.spi.store.Bytes;
@@ -22,6 +21,7 @@ import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
+import io.cairn.virtualtime.NamedLane;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -43,7 +43,7 @@ final class AuditFloodTest {
   private final AuditLog log =
       new AuditLog(
           file,
-          new StalledLane(),
+          new NamedLane("audit", _ -> {}), // Closing the log writes the queue.
           new JsonEventLog(List.of(), EventLog.Level.INFO, JsonEventLog.Form.JSON),
           1 << 20);
   private final Recorder recorder =
@@ -115,18 +115,6 @@ final class AuditFloodTest {
 
   private static CompletionStage<Void> refused() {
     return CompletableFuture.failedFuture(new StoreException(new Reason.PermissionDenied()));
-  }
-
-  private static final class StalledLane implements Lane {
-    @Override
-    public String name() {
-      return "audit";
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      // Closing the log writes the queue.
-    }
   }
 
   private static final class NoTokens implements IssuedTokens {

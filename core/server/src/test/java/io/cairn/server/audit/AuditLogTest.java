@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.server.audit.AuditLog.Priority;
 import io.cairn.server.audit.AuditRecord.Detail;
-import io.cairn.spi.environment.EventLog;
-import io.cairn.spi.environment.Lane;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
+import io.cairn.virtualtime.NamedLane;
+import io.cairn.virtualtime.VirtualLog;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -19,27 +19,6 @@ import org.junit.jupiter.api.Test;
 
 final class AuditLogTest {
   private static final int QUEUE_BYTES = 1 << 20;
-
-  /** Queues tasks until the test runs them. */
-  private static final class HeldLane implements Lane {
-    private final List<Runnable> tasks = new ArrayList<>();
-
-    @Override
-    public String name() {
-      return "audit";
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      tasks.add(task);
-    }
-
-    void run() {
-      List<Runnable> taken = List.copyOf(tasks);
-      tasks.clear();
-      taken.forEach(Runnable::run);
-    }
-  }
 
   /** Accepts {@code room} bytes, then behaves like a full disk. */
   private static final class SmallDisk extends OutputStream {
@@ -56,24 +35,14 @@ final class AuditLogTest {
     }
   }
 
-  private final HeldLane lane = new HeldLane();
+  private final List<Runnable> tasks = new ArrayList<>();
   private final SmallDisk disk = new SmallDisk();
   private final List<String> logged = new ArrayList<>();
   private final AuditLog log =
       new AuditLog(
           disk,
-          lane,
-          new EventLog() {
-            @Override
-            public boolean writes(Level level) {
-              return true;
-            }
-
-            @Override
-            public void log(Level level, String message, Field... fields) {
-              logged.add(level + " " + message + " " + List.of(fields));
-            }
-          },
+          new NamedLane("audit", tasks::add),
+          new VirtualLog(event -> logged.add(event.level() + " " + event.text())),
           QUEUE_BYTES);
 
   private static AuditRecord record(String call, KeyRange keys) {
@@ -95,7 +64,7 @@ final class AuditLogTest {
     log.add(
         record("Range", new KeyRange(Bytes.of(new byte[] {(byte) 0xff}), KeyRange.ZERO)),
         Priority.USER);
-    lane.run();
+    runTasks();
 
     assertThat(lines())
         .containsExactly(
@@ -111,12 +80,12 @@ final class AuditLogTest {
     disk.room = 10;
     log.add(record("Put", key("a")), Priority.USER);
     log.add(record("Put", key("b")), Priority.USER);
-    lane.run();
+    runTasks();
     assertThat(logged).singleElement().asString().contains("ERROR cannot write the audit log");
 
     disk.room = Integer.MAX_VALUE;
     log.add(record("Put", key("c")), Priority.USER);
-    lane.run();
+    runTasks();
 
     List<String> lines = lines();
     assertThat(lines).hasSize(3);
@@ -129,7 +98,7 @@ final class AuditLogTest {
     for (int i = 0; i < 10_000; i++) {
       log.add(record("Put", key("k".repeat(500))), Priority.ADMINISTRATION);
     }
-    lane.run();
+    runTasks();
 
     int kept = lines().size() - 1;
     assertThat(kept * 500).isBetween(QUEUE_BYTES / 2, QUEUE_BYTES);
@@ -144,7 +113,7 @@ final class AuditLogTest {
   void refusalsAreLimitedInRateEvenIfTheDiskKeepsUp() throws IOException {
     for (int i = 0; i < 10_000; i++) {
       log.add(record("Put", key("a")), Priority.REFUSED);
-      lane.run();
+      runTasks();
     }
     int burst = lines().size();
     log.add(
@@ -168,5 +137,11 @@ final class AuditLogTest {
     assertThat(AuditOptions.concerns(prefixes, KeyRange.prefix(Bytes.utf8("/shops")))).isFalse();
     assertThat(AuditOptions.concerns(prefixes, KeyRange.from(Bytes.utf8("/t")))).isFalse();
     assertThat(AuditOptions.concerns(List.of(Bytes.EMPTY), key("x"))).isTrue();
+  }
+
+  private void runTasks() {
+    List<Runnable> taken = List.copyOf(tasks);
+    tasks.clear();
+    taken.forEach(Runnable::run);
   }
 }

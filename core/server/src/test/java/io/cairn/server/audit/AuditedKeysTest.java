@@ -20,6 +20,7 @@ import io.cairn.spi.store.KvService;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.store.TxnRequest;
+import io.cairn.virtualtime.NamedLane;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -51,18 +52,7 @@ final class AuditedKeysTest {
   }
 
   private KvService audited() {
-    Lane lane =
-        new Lane() {
-          @Override
-          public String name() {
-            return "audit";
-          }
-
-          @Override
-          public void execute(Runnable task) {
-            task.run();
-          }
-        };
+    Lane lane = NamedLane.direct("audit");
     EventLog log = new JsonEventLog(List.of(), EventLog.Level.INFO, JsonEventLog.Form.JSON);
     TimeSource time =
         new TimeSource() {

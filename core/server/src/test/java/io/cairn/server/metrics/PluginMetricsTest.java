@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cairn.spi.metrics.Histogram;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
+import io.cairn.virtualtime.Scrape;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 final class PluginMetricsTest {
   private final PluginMetrics patient = new PluginMetrics(Duration.ofMinutes(1));
-  private final Lines sink = new Lines(new ArrayList<>());
+  private final Scrape sink = new Scrape();
 
   @Test
   void sourceThatBlocksIsNotCalledAgainUntilItReturns() {
@@ -37,7 +37,7 @@ final class PluginMetricsTest {
     }
 
     assertThat(calls).hasValue(1);
-    assertThat(sink.lines()).isEmpty();
+    assertThat(lines()).isEmpty();
     release.complete(null);
   }
 
@@ -56,8 +56,8 @@ final class PluginMetricsTest {
 
     assertThatThrownBy(() -> source.collect(sink)).hasCauseInstanceOf(NoClassDefFoundError.class);
 
-    assertThat(sink.lines())
-        .containsExactly("mine[shard, a] 1.0", "mine[shard, b] 2.0", "mine_seconds[]");
+    assertThat(lines())
+        .containsExactly("mine[shard, a] 1.0", "mine[shard, b] 2.0", "mine_seconds[] 0.0");
   }
 
   @Test
@@ -71,7 +71,7 @@ final class PluginMetricsTest {
 
     assertThatThrownBy(() -> source.collect(sink)).hasMessageContaining("more than");
 
-    assertThat(sink.lines()).hasSizeLessThan(PluginMetrics.REPORTS_MAX);
+    assertThat(lines()).hasSizeLessThan(PluginMetrics.REPORTS_MAX);
   }
 
   @Test
@@ -84,24 +84,11 @@ final class PluginMetricsTest {
     patient.started();
     source.collect(sink);
 
-    assertThat(sink.lines())
+    assertThat(lines())
         .containsExactly("mine[] 1.0", "etcd_a[] 1.0", "cairn_b[] 1.0", "mine[] 1.0");
   }
 
-  private record Lines(List<String> lines) implements MetricSink {
-    @Override
-    public Values counter(String name, String help) {
-      return (value, labels) -> lines.add(name + List.of(labels) + " " + value);
-    }
-
-    @Override
-    public Values gauge(String name, String help) {
-      return counter(name, help);
-    }
-
-    @Override
-    public Distributions histogram(String name, String help) {
-      return (_, labels) -> lines.add(name + List.of(labels));
-    }
+  private List<String> lines() {
+    return sink.samples().stream().map(each -> each.series() + " " + each.value()).toList();
   }
 }

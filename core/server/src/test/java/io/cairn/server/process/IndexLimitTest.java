@@ -3,7 +3,7 @@ package io.cairn.server.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.spi.environment.EventLog;
+import io.cairn.virtualtime.VirtualLog;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +26,7 @@ final class IndexLimitTest {
     IndexLimit limit = new IndexLimit(system << 20, budget << 20);
     List<String> lines = new ArrayList<>();
 
-    limit.warnIfShort(option << 20, new Lines(lines));
+    limit.warnIfShort(option << 20, new VirtualLog(event -> lines.add(event.message())));
 
     assertThat(limit.bytes(option << 20) >> 20).isEqualTo(expected);
     assertThat(lines).hasSize(warns ? 1 : 0);
@@ -36,17 +36,5 @@ final class IndexLimitTest {
   @CsvSource({"512, 192, 53", "4096, 514, 1546", "16384, 2048, 6666", "16384, 4096, 3413"})
   void defaultCeilingOfTheHeapDoesNotLowerTheLimit(long system, long heap, long expected) {
     assertThat(IndexLimit.ofHeap(system << 20, heap << 20).bytes(0) >> 20).isEqualTo(expected);
-  }
-
-  private record Lines(List<String> messages) implements EventLog {
-    @Override
-    public boolean writes(Level level) {
-      return true;
-    }
-
-    @Override
-    public void log(Level level, String message, Field... fields) {
-      messages.add(message);
-    }
   }
 }
