@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.authrbac.login.LoginOptions.TokenKind;
 import io.cairn.authrbac.login.Surroundings;
-import io.cairn.conformancetests.auth.AccessExamination;
+import io.cairn.conformancetests.auth.AccessKit;
 import io.cairn.conformancetests.report.Outcome;
 import io.cairn.conformancetests.report.Report;
 import java.util.stream.Stream;
@@ -20,7 +20,7 @@ final class AccessKitTest {
   @EnumSource
   @Tag("slow")
   void flawFailsItsRule(WrongAccess.Flaw flaw) {
-    Report report = new AccessExamination(flaw.name(), new WrongAccess(flaw)).run();
+    Report report = new AccessKit().examine(flaw.name(), new WrongAccess(flaw));
 
     assertThat(report.strays()).isEmpty();
     assertThat(report.resultsWith(Outcome.FAILED))
@@ -32,7 +32,7 @@ final class AccessKitTest {
   @Test
   void soundAccessControlIsConformant() {
     Report report =
-        new AccessExamination("rbac", () -> Surroundings.pair(new TokenKind.Simple())).run();
+        new AccessKit().examine("rbac", () -> Surroundings.pair(new TokenKind.Simple()));
 
     assertThat(report.conformant()).as(report::toText).isTrue();
     assertThat(report.results())

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.authrbac.login.LoginOptions.TokenKind;
 import io.cairn.authrbac.login.Surroundings;
-import io.cairn.conformancetests.auth.AccessExamination;
 import io.cairn.conformancetests.auth.AccessFixture;
+import io.cairn.conformancetests.auth.AccessKit;
 import io.cairn.conformancetests.report.Outcome;
 import io.cairn.conformancetests.report.Report;
 import io.cairn.spi.auth.AccessDirectory;
@@ -36,7 +36,7 @@ final class FileLoginKitTest {
 
   @Test
   void tokensThatOutliveAuthDisableBreakA9() {
-    Report report = new AccessExamination("file", new Fixture(true)).run();
+    Report report = new AccessKit().examine("file", new Fixture(true));
 
     assertThat(report.resultsWith(Outcome.FAILED))
         .as(report::toText)
@@ -50,7 +50,7 @@ final class FileLoginKitTest {
 
   @Test
   void tokensThatEndWithEveryChangeConform() {
-    Report report = new AccessExamination("file", new Fixture(false)).run();
+    Report report = new AccessKit().examine("file", new Fixture(false));
 
     assertThat(report.verdict())
         .as(report::toText)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests;
 
+import io.cairn.conformancetests.forwarding.MapCursor;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageView;
@@ -8,7 +9,6 @@ import io.cairn.spi.storage.Table;
 import io.cairn.spi.store.Bytes;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -48,13 +48,13 @@ final class ModelView implements StorageView {
 
   @Override
   public Cursor scan(Table table, Bytes from, Bytes to) {
-    return new ModelCursor(range(entries(table), from, to, true));
+    return new MapCursor(range(entries(table), from, to, true));
   }
 
   @Override
   public Cursor scanReverse(Table table, Bytes from, Bytes to) {
     boolean start = flaw != Flaw.S5_REVERSE_SKIPS_THE_START || from.isEmpty();
-    return new ModelCursor(range(entries(table), from, to, start).descendingMap());
+    return new MapCursor(range(entries(table), from, to, start).descendingMap());
   }
 
   private NavigableMap<Bytes, Bytes> range(
@@ -86,41 +86,5 @@ final class ModelView implements StorageView {
   @Override
   public synchronized void close() {
     closed = true;
-  }
-
-  private static final class ModelCursor implements Cursor {
-    private final Iterator<Map.Entry<Bytes, Bytes>> entries;
-    private Map.@Nullable Entry<Bytes, Bytes> present;
-
-    ModelCursor(NavigableMap<Bytes, Bytes> range) {
-      entries = range.entrySet().iterator();
-    }
-
-    @Override
-    public boolean next() {
-      present = entries.hasNext() ? entries.next() : null;
-      return present != null;
-    }
-
-    @Override
-    public Bytes key() {
-      return present().getKey();
-    }
-
-    @Override
-    public Bytes value() {
-      return present().getValue();
-    }
-
-    private Map.Entry<Bytes, Bytes> present() {
-      Map.Entry<Bytes, Bytes> entry = present;
-      if (entry == null) {
-        throw new IllegalStateException("the cursor stands on no entry");
-      }
-      return entry;
-    }
-
-    @Override
-    public void close() {}
   }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.conformancetests.report.Outcome;
 import io.cairn.conformancetests.report.Report;
-import io.cairn.conformancetests.tls.TlsExamination;
+import io.cairn.conformancetests.tls.TlsKit;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -34,8 +34,7 @@ final class TlsKitTest {
       System.setProperty(RULES, flaw.name().substring(0, 2));
     }
 
-    Report report =
-        new TlsExamination(flaw.name(), new WrongTls(new PemFixture(folder), flaw)).run();
+    Report report = new TlsKit().examine(flaw.name(), new WrongTls(new PemFixture(folder), flaw));
 
     assertThat(report.strays()).isEmpty();
     assertThat(report.resultsWith(Outcome.FAILED))
@@ -46,7 +45,7 @@ final class TlsKitTest {
 
   @Test
   void aSoundProviderIsConformant() {
-    Report report = new TlsExamination("pem", new PemFixture(folder)).run();
+    Report report = new TlsKit().examine("pem", new PemFixture(folder));
 
     assertThat(report.conformant()).as(report::toText).isTrue();
     assertThat(report.results())

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cairn.conformancetests.report.Outcome;
 import io.cairn.conformancetests.report.Report;
 import io.cairn.conformancetests.report.Rule;
-import io.cairn.conformancetests.transport.TransportExamination;
+import io.cairn.conformancetests.transport.TransportKit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -38,10 +38,9 @@ final class TransportKitTest {
   @ParameterizedTest(name = "-Dcairn.flaws={0}")
   @MethodSource("io.cairn.apigrpc.conformance.Flaw#ofThisRun")
   void flawFailsItsRule(Flaw flaw) {
-    var examination = new TransportExamination(flaw.name(), () -> new WrongTransport(flaw));
+    var kit = SILENT.contains(flaw) ? new TransportKit(Duration.ofSeconds(2)) : new TransportKit();
 
-    Report report =
-        (SILENT.contains(flaw) ? examination.patience(Duration.ofSeconds(2)) : examination).run();
+    Report report = kit.examine(flaw.name(), () -> new WrongTransport(flaw));
 
     assertThat(report.conformant()).isFalse();
     assertThat(report.strays()).isEmpty();
@@ -54,7 +53,7 @@ final class TransportKitTest {
   @Test
   void invalidNameIsRefusedBeforeAnyTest() {
     assertThatThrownBy(
-            new TransportExamination("P4", () -> new WrongTransport(Flaw.P4_HAS_CAPITALS))::run)
+            () -> new TransportKit().examine("P4", () -> new WrongTransport(Flaw.P4_HAS_CAPITALS)))
         .hasMessageContaining("'GRPC'");
   }
 
@@ -62,6 +61,6 @@ final class TransportKitTest {
   void everyRuleHasAFlaw() {
     assertThat(List.of(Flaw.values()))
         .extracting(Flaw::rule)
-        .containsAll(TransportExamination.catalogue().rules().stream().map(Rule::id).toList());
+        .containsAll(new TransportKit().catalogue().rules().stream().map(Rule::id).toList());
   }
 }

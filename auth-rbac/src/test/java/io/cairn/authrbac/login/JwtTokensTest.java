@@ -4,9 +4,9 @@ package io.cairn.authrbac.login;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cairn.authrbac.Rows;
 import io.cairn.authrbac.login.LoginOptions.TokenKind;
 import io.cairn.conformancetests.auth.AccessFixture;
+import io.cairn.conformancetests.auth.StoredRows;
 import io.cairn.spi.auth.Access;
 import io.cairn.spi.auth.AccessDirectory;
 import io.cairn.spi.auth.Identity;
@@ -175,7 +175,9 @@ final class JwtTokensTest {
     String current = issue(key, surroundings, (AccessDirectory) before.access().view());
 
     AccessFixture.Pair after = open(key);
-    Rows.load(after.access(), rows);
+    StoredRows stored = new StoredRows();
+    stored.commit(rows);
+    after.access().load(stored);
 
     assertThatThrownBy(() -> identify(after, old)).hasMessageContaining("AuthRevisionOld");
     assertThat(identify(after, current).user()).isEqualTo("ann");

@@ -4,10 +4,10 @@ package io.cairn.authrbac.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cairn.authrbac.Rows;
 import io.cairn.authrbac.login.LoginOptions;
 import io.cairn.authrbac.login.SimpleTokens;
 import io.cairn.authrbac.login.Surroundings;
+import io.cairn.conformancetests.auth.StoredRows;
 import io.cairn.spi.auth.RoleRecord;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.store.AuthRequest;
@@ -85,7 +85,9 @@ final class AdmissionTest {
     IntStream.range(0, 100).forEach(i -> run(large, new AuthRequest.RoleAdd("role " + i)));
     RbacAccess small = open(1000);
 
-    Rows.load(small, rows);
+    StoredRows stored = new StoredRows();
+    stored.commit(rows);
+    small.load(stored);
     var _ = small.apply(2, new AuthRequest.RoleAdd("from another member"), rows);
     run(small, new AuthRequest.UserAdd("root", "hash", false));
     run(small, new AuthRequest.UserGrantRole("root", "root"));

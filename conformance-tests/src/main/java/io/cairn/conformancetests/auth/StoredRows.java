@@ -1,24 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.auth;
 
+import io.cairn.conformancetests.forwarding.MapCursor;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.storage.Table;
 import io.cairn.spi.store.Bytes;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /** The rows of one table, in memory. Not thread-safe. */
-final class StoredRows implements StorageView {
+public final class StoredRows implements StorageView {
   private final NavigableMap<Bytes, Bytes> rows = new TreeMap<>();
 
   /** Applies the changes of a command. */
-  void commit(List<Mutation> batch) {
+  public void commit(List<Mutation> batch) {
     for (Mutation mutation : batch) {
       switch (mutation) {
         case Mutation.Put put -> rows.put(put.key(), put.value());
@@ -49,12 +47,12 @@ final class StoredRows implements StorageView {
 
   @Override
   public Cursor scan(Table table, Bytes from, Bytes to) {
-    return new Rows(between(from, to));
+    return new MapCursor(between(from, to));
   }
 
   @Override
   public Cursor scanReverse(Table table, Bytes from, Bytes to) {
-    return new Rows(between(from, to).descendingMap());
+    return new MapCursor(between(from, to).descendingMap());
   }
 
   private NavigableMap<Bytes, Bytes> between(Bytes from, Bytes to) {
@@ -64,42 +62,5 @@ final class StoredRows implements StorageView {
   @Override
   public void close() {
     // There is nothing to release.
-  }
-
-  private static final class Rows implements Cursor {
-    private final Iterator<Map.Entry<Bytes, Bytes>> rest;
-    private Map.@Nullable Entry<Bytes, Bytes> row;
-
-    Rows(Map<Bytes, Bytes> rows) {
-      this.rest = rows.entrySet().iterator();
-    }
-
-    @Override
-    public boolean next() {
-      row = rest.hasNext() ? rest.next() : null;
-      return row != null;
-    }
-
-    @Override
-    public Bytes key() {
-      return row().getKey();
-    }
-
-    @Override
-    public Bytes value() {
-      return row().getValue();
-    }
-
-    private Map.Entry<Bytes, Bytes> row() {
-      if (row == null) {
-        throw new IllegalStateException("the cursor is not positioned on a row");
-      }
-      return row;
-    }
-
-    @Override
-    public void close() {
-      // There is nothing to release.
-    }
   }
 }

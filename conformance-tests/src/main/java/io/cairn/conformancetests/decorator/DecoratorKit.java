@@ -4,20 +4,20 @@ package io.cairn.conformancetests.decorator;
 import io.cairn.conformancetests.report.Examination;
 import io.cairn.conformancetests.report.FixtureKit;
 import io.cairn.conformancetests.report.Report;
-import java.util.function.Consumer;
 
 /** Tests the storage decorator in a jar that also holds its test fixture. */
 public final class DecoratorKit extends FixtureKit<DecoratorFixture> {
   /** Creates the kit for the command-line runner. */
   public DecoratorKit() {
-    super("decorator", "storage decorator", DecoratorFixture.class, DecoratorFixture::open);
+    super(
+        DecoratorRules.CATALOGUE,
+        "storage decorator",
+        DecoratorFixture.class,
+        DecoratorFixture::open);
   }
 
   @Override
-  protected Report examine(String title, DecoratorFixture fixture, Consumer<String> progress) {
-    return new Examination(DecoratorRules.CATALOGUE, title)
-        .given(DecoratorFixture.class, fixture)
-        .telling(progress)
-        .run(GivenDecoratorConformance.class);
+  protected Report runSuites(Examination examination, DecoratorFixture fixture) {
+    return examination.run(GivenDecoratorConformance.class);
   }
 }

@@ -1,24 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.login;
 
-import io.cairn.conformancetests.report.CannotRunException;
 import io.cairn.conformancetests.report.Examination;
 import io.cairn.conformancetests.report.FixtureJars;
-import io.cairn.conformancetests.report.KitCommand;
-import io.cairn.conformancetests.report.Options;
+import io.cairn.conformancetests.report.FixtureKit;
 import io.cairn.conformancetests.report.Report;
-import java.io.PrintStream;
 import java.util.List;
-import java.util.function.Consumer;
 
 /** Tests a login plugin that is packaged in a jar together with its test fixture. */
-public final class LoginKit implements KitCommand {
+public final class LoginKit extends FixtureKit<LoginFixture> {
   /** Creates the kit for the command-line runner. */
-  public LoginKit() {}
-
-  @Override
-  public String name() {
-    return "login";
+  public LoginKit() {
+    super(LoginRules.CATALOGUE, "login", LoginFixture.class, LoginFixture::open);
   }
 
   @Override
@@ -32,19 +25,7 @@ public final class LoginKit implements KitCommand {
   }
 
   @Override
-  public Report run(Options options, PrintStream progress) throws CannotRunException {
-    String subject = "login of '" + options.require("--fixture") + "'";
-    return FixtureJars.examine(
-        options,
-        LoginFixture.class,
-        LoginFixture::open,
-        fixture -> examine(subject, fixture, progress::println));
-  }
-
-  static Report examine(String subject, LoginFixture fixture, Consumer<String> progress) {
-    return new Examination(LoginRules.CATALOGUE, subject)
-        .given(LoginFixture.class, fixture)
-        .telling(progress)
-        .run(GivenLoginConformance.class);
+  protected Report runSuites(Examination examination, LoginFixture fixture) {
+    return examination.run(GivenLoginConformance.class);
   }
 }

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * @param <T> the interface of the fixture
  */
 public abstract class FixtureKit<T> implements KitCommand {
-  private final String name;
+  private final Catalogue catalogue;
   private final String subject;
   private final Class<T> type;
   private final Consumer<T> create;
@@ -20,34 +20,46 @@ public abstract class FixtureKit<T> implements KitCommand {
   /**
    * Creates a kit.
    *
-   * @param name the name of the command. The contract's package has the same name under {@code
-   *     io.cairn.spi}
+   * @param catalogue the rules. The command has the name of their kit, as does the package of the
+   *     contract under {@code io.cairn.spi}
    * @param subject the kind of plugin, such as {@code TLS provider}
    * @param create creates one instance of the plugin before the tests, so that a broken fixture is
    *     reported early
    */
-  protected FixtureKit(String name, String subject, Class<T> type, Consumer<T> create) {
-    this.name = name;
+  protected FixtureKit(Catalogue catalogue, String subject, Class<T> type, Consumer<T> create) {
+    this.catalogue = catalogue;
     this.subject = subject;
     this.type = type;
     this.create = create;
   }
 
-  /** Runs the kit's suites. {@code title} is the tested implementation's name in the report. */
-  protected abstract Report examine(String title, T fixture, Consumer<String> progress);
+  /** Runs the kit's suites in {@code examination}, which has been given the fixture. */
+  protected abstract Report runSuites(Examination examination, T fixture);
+
+  /** Returns all rules, in the order in which the report lists them. */
+  public final Catalogue catalogue() {
+    return catalogue;
+  }
+
+  /**
+   * Runs the kit from a program. {@code title} is the tested implementation's name in the report.
+   */
+  public final Report examine(String title, T fixture) {
+    return runSuites(prepare(title, fixture), fixture);
+  }
 
   @Override
   public final String name() {
-    return name;
+    return catalogue.kit();
   }
 
   @Override
-  public final String summary() {
-    return "whether the " + subject + " keeps the contract io.cairn.spi." + name;
+  public String summary() {
+    return "whether the " + subject + " keeps the contract io.cairn.spi." + name();
   }
 
   @Override
-  public final List<String> optionLines() {
+  public List<String> optionLines() {
     return FixtureJars.optionLines(subject);
   }
 
@@ -60,7 +72,11 @@ public abstract class FixtureKit<T> implements KitCommand {
         create,
         fixture -> {
           progress.println("examining the " + title);
-          return examine(title, fixture, progress::println);
+          return runSuites(prepare(title, fixture).telling(progress::println), fixture);
         });
+  }
+
+  private Examination prepare(String title, T fixture) {
+    return new Examination(catalogue, title).given(type, fixture);
   }
 }

@@ -47,9 +47,10 @@ final class ArchiveKitTest {
                 rule.equals("B6")
                     ? new ConcurrentSkipListMap<>()
                     : places.computeIfAbsent(location, _ -> new ConcurrentSkipListMap<>()));
-    return ArchiveKit.examine(rule, fixture, _ -> {}).resultsWith(Outcome.FAILED).stream()
-        .map(result -> result.rule().id())
-        .toList();
+    return new ArchiveKit()
+        .examine(rule, fixture).resultsWith(Outcome.FAILED).stream()
+            .map(result -> result.rule().id())
+            .toList();
   }
 
   private record WrongStore(String rule, Thread opener, NavigableMap<String, Bytes> objects)

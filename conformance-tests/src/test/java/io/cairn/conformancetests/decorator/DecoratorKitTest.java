@@ -123,7 +123,7 @@ final class DecoratorKitTest extends WrongPlugins {
           }
         };
     return new DecoratorKit()
-        .examine("test", fixture, _ -> {}).resultsWith(Outcome.FAILED).stream()
+        .examine("test", fixture).resultsWith(Outcome.FAILED).stream()
             .map(result -> result.rule().id())
             .toList();
   }

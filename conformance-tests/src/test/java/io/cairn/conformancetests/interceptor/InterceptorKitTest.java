@@ -137,7 +137,7 @@ final class InterceptorKitTest extends WrongPlugins {
         () ->
             new InterceptorFixture.Subject(
                 new Counting(new LongAdder(), metrics), Requester.of("ann"), DELETION, List.of());
-    return new InterceptorKit().examine("test", fixture, _ -> {});
+    return new InterceptorKit().examine("test", fixture);
   }
 
   @Test
@@ -319,6 +319,6 @@ final class InterceptorKitTest extends WrongPlugins {
                 Requester.of("ann"),
                 PutRequest.of(Bytes.utf8("a"), Bytes.utf8("good")),
                 List.of(forbidden.get()));
-    return new InterceptorKit().examine("test", fixture, _ -> {});
+    return new InterceptorKit().examine("test", fixture);
   }
 }

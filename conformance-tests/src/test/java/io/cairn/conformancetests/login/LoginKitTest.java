@@ -86,7 +86,7 @@ final class LoginKitTest {
           return new LoginFixture.Subject(check, NAME, PASSWORD);
         };
 
-    Report report = LoginKit.examine(row.what, fixture, _ -> {});
+    Report report = new LoginKit().examine(row.what, fixture);
 
     assertThat(report.resultsWith(Outcome.FAILED))
         .extracting(result -> result.rule().id())
@@ -110,7 +110,7 @@ final class LoginKitTest {
     }
     LoginFixture fixture = () -> new LoginFixture.Subject(new Measured(), NAME, PASSWORD);
 
-    assertThat(LoginKit.examine("measured", fixture, _ -> {}).resultsWith(Outcome.FAILED))
+    assertThat(new LoginKit().examine("measured", fixture).resultsWith(Outcome.FAILED))
         .extracting(result -> result.rule().id())
         .containsExactly("P9");
   }

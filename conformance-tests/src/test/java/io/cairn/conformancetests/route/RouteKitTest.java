@@ -131,7 +131,7 @@ final class RouteKitTest extends WrongPlugins {
     var example = new RouteRequest("", Map.of("q", List.of("1")), Map.of(), Bytes.EMPTY);
     RouteFixture fixture = () -> new RouteFixture.Subject(routes, Map.of("GET /", example));
     return new RouteKit()
-        .examine("test", fixture, _ -> {}).resultsWith(Outcome.FAILED).stream()
+        .examine("test", fixture).resultsWith(Outcome.FAILED).stream()
             .map(result -> result.rule().id())
             .toList();
   }

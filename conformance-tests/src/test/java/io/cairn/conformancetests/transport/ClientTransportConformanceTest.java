@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class ClientTransportConformanceTest {
   @Test
   void transportForAnotherProtocolConforms() {
-    Report report = new TransportExamination("lines", new Lines(LineTransport.Flaw.NONE)).run();
+    Report report = new TransportKit().examine("lines", new Lines(LineTransport.Flaw.NONE));
 
     assertThat(report.resultsWith(Outcome.PASSED))
         .as(report::toText)
@@ -32,7 +32,7 @@ final class ClientTransportConformanceTest {
   @ParameterizedTest
   @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
   void flawBreaksT1(LineTransport.Flaw flaw) {
-    Report report = new TransportExamination("lines", new Lines(flaw)).run();
+    Report report = new TransportKit().examine("lines", new Lines(flaw));
 
     assertThat(report.resultsWith(Outcome.FAILED))
         .as(report::toText)

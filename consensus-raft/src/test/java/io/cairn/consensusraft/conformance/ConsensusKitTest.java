@@ -3,7 +3,7 @@ package io.cairn.consensusraft.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.conformancetests.consensus.ConsensusExamination;
+import io.cairn.conformancetests.consensus.ConsensusKit;
 import io.cairn.conformancetests.report.Outcome;
 import io.cairn.conformancetests.report.Report;
 import io.cairn.conformancetests.report.Rule;
@@ -34,10 +34,10 @@ final class ConsensusKitTest {
   @Tag("slow")
   void flawFailsItsRule(Flaw flaw) {
     Report report =
-        new ConsensusExamination(
+        new ConsensusKit()
+            .examine(
                 flaw.name(),
-                (options, surroundings) -> WrongConsensus.member(flaw, options, surroundings))
-            .run();
+                (options, surroundings) -> WrongConsensus.member(flaw, options, surroundings));
 
     assertThat(report.conformant()).isFalse();
     assertThat(report.strays()).isEmpty();
@@ -52,9 +52,10 @@ final class ConsensusKitTest {
     assertThat(List.of(Flaw.values()))
         .extracting(Flaw::rule)
         .containsAll(
-            ConsensusExamination.catalogue().rules().stream()
-                .map(Rule::id)
-                .filter(rule -> rule.matches("C\\d+"))
-                .toList());
+            new ConsensusKit()
+                .catalogue().rules().stream()
+                    .map(Rule::id)
+                    .filter(rule -> rule.matches("C\\d+"))
+                    .toList());
   }
 }

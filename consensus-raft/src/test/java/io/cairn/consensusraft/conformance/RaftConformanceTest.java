@@ -3,7 +3,7 @@ package io.cairn.consensusraft.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.conformancetests.consensus.ConsensusExamination;
+import io.cairn.conformancetests.consensus.ConsensusKit;
 import io.cairn.conformancetests.report.Outcome;
 import io.cairn.conformancetests.report.Report;
 import org.junit.jupiter.api.Test;
@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Test;
 final class RaftConformanceTest {
   @Test
   void raftKeepsEveryRule() {
-    Report report = new ConsensusExamination("raft", new RaftFixture()).run();
+    Report report = new ConsensusKit().examine("raft", new RaftFixture());
 
     assertThat(report.resultsWith(Outcome.PASSED))
         .as(report::toText)
-        .hasSize(ConsensusExamination.catalogue().rules().size());
+        .hasSize(new ConsensusKit().catalogue().rules().size());
     assertThat(report.conformant()).isTrue();
   }
 }

@@ -3,8 +3,8 @@ package io.cairn.consensusraft.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.conformancetests.consensus.ConsensusExamination;
 import io.cairn.conformancetests.consensus.ConsensusFixture;
+import io.cairn.conformancetests.consensus.ConsensusKit;
 import io.cairn.conformancetests.consensus.Surroundings;
 import io.cairn.conformancetests.report.Outcome;
 import io.cairn.conformancetests.report.Report;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 final class SingleMemberKitTest {
   @Test
   void engineForOneMemberConformsWithoutReplication() {
-    Report report = new ConsensusExamination("one member", new Alone()).run();
+    Report report = new ConsensusKit().examine("one member", new Alone());
 
     assertThat(report.verdict())
         .as(report::toText)

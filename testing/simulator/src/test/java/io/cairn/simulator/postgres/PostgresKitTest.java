@@ -3,7 +3,7 @@ package io.cairn.simulator.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.conformancetests.consensus.ConsensusExamination;
+import io.cairn.conformancetests.consensus.ConsensusKit;
 import io.cairn.conformancetests.report.Outcome;
 import io.cairn.conformancetests.report.Report;
 import org.junit.jupiter.api.Tag;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 final class PostgresKitTest {
   @Test
   void engineKeepsEveryRuleThatAppliesToASharedLog() {
-    Report report = new ConsensusExamination("postgres", new SimulatedPostgres()).run();
+    Report report = new ConsensusKit().examine("postgres", new SimulatedPostgres());
 
     assertThat(report.conformant()).as(report::toText).isTrue();
     assertThat(report.resultsWith(Outcome.NOT_APPLICABLE))
@@ -22,6 +22,6 @@ final class PostgresKitTest {
         .containsExactly("C11", "C17");
     assertThat(report.resultsWith(Outcome.PASSED))
         .as(report::toText)
-        .hasSize(ConsensusExamination.catalogue().rules().size() - 2);
+        .hasSize(new ConsensusKit().catalogue().rules().size() - 2);
   }
 }
