@@ -166,16 +166,9 @@ final class ChangeFeed {
       // Progress notifications advance the position while the keys do not change. It might
       // otherwise be compacted when the feed has to resume.
       open.create(
-          new WatchRequest(
-              range.key(),
-              range.end(),
-              start,
-              true,
-              false,
-              false,
-              !session.watchesInBulk(),
-              0,
-              false));
+          WatchRequest.of(range, start)
+              .withProgressNotify(true)
+              .withPrevKv(!session.watchesInBulk()));
     }
     return open;
   }

@@ -2,9 +2,9 @@
 package io.cairn.client.remote;
 
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.FieldReader;
 import io.cairn.spi.store.FieldWriter;
+import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.WatchMessage;
 import io.cairn.spi.store.WatchRequest;
@@ -240,8 +240,7 @@ final class SharedWatchStream extends Exchange {
       create(
           new Watcher(
               permitted.subscription,
-              new WatchRequest(
-                  permitted.request.key(), Bytes.EMPTY, 0, false, true, true, false, 0, false),
+              WatchRequest.of(KeyRange.single(permitted.request.key()), 0).withFilters(true, true),
               true));
     }
   }

@@ -54,8 +54,7 @@ public final class KeyWatch implements AutoCloseable {
   KeyWatch(WatchService watches, KeyRange keys, Consumer<Change> listener) {
     this.listener = listener;
     stream = watches.open(Caller.LOCAL, wakes::release);
-    stream.create(
-        new WatchRequest(keys.key(), keys.end(), 0, false, false, false, false, 0, false));
+    stream.create(WatchRequest.of(keys, 0));
     take(await());
     thread = Thread.ofPlatform().name("cairn-key-watch").daemon().start(this::run);
   }

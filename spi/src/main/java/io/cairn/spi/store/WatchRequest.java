@@ -2,7 +2,7 @@
 package io.cairn.spi.store;
 
 /**
- * Adds a watcher.
+ * Adds a watcher. Start with {@link #of}, and refine it with the {@code with} methods.
  *
  * @param key the first key as the client sent it, possibly empty
  * @param rangeEnd the range end as the client sent it
@@ -23,4 +23,44 @@ public record WatchRequest(
     boolean noDelete,
     boolean prevKv,
     long watchId,
-    boolean fragment) {}
+    boolean fragment) {
+
+  /**
+   * Creates a request for all changes of {@code keys} from {@code startRevision} on; 0 means the
+   * next revision.
+   */
+  public static WatchRequest of(KeyRange keys, long startRevision) {
+    return new WatchRequest(
+        keys.key(), keys.end(), startRevision, false, false, false, false, 0, false);
+  }
+
+  /** Returns a copy that does or does not ask for progress notifications. */
+  public WatchRequest withProgressNotify(boolean progressNotify) {
+    return new WatchRequest(
+        key, rangeEnd, startRevision, progressNotify, noPut, noDelete, prevKv, watchId, fragment);
+  }
+
+  /** Returns a copy that omits puts, deletions, both or neither. */
+  public WatchRequest withFilters(boolean noPut, boolean noDelete) {
+    return new WatchRequest(
+        key, rangeEnd, startRevision, progressNotify, noPut, noDelete, prevKv, watchId, fragment);
+  }
+
+  /** Returns a copy that does or does not ask for previous key-values. */
+  public WatchRequest withPrevKv(boolean prevKv) {
+    return new WatchRequest(
+        key, rangeEnd, startRevision, progressNotify, noPut, noDelete, prevKv, watchId, fragment);
+  }
+
+  /** Returns a copy that asks for this id; for any if it is 0. */
+  public WatchRequest withWatchId(long watchId) {
+    return new WatchRequest(
+        key, rangeEnd, startRevision, progressNotify, noPut, noDelete, prevKv, watchId, fragment);
+  }
+
+  /** Returns a copy that does or does not allow fragments. */
+  public WatchRequest withFragment(boolean fragment) {
+    return new WatchRequest(
+        key, rangeEnd, startRevision, progressNotify, noPut, noDelete, prevKv, watchId, fragment);
+  }
+}

@@ -78,8 +78,7 @@ final class ConnectionIT {
     try (Relay relay = new Relay(url);
         CairnClient cairn = builder(relay.url()).connect()) {
       WatchStream unread = cairn.store().watch().open(Caller.LOCAL, () -> {});
-      unread.create(
-          new WatchRequest(KeyRange.ZERO, KeyRange.ZERO, 0, false, false, false, false, 0, false));
+      unread.create(WatchRequest.of(KeyRange.ALL, 0));
       Await.until(() -> unread.next() != null);
       IntStream.range(0, 20).forEach(_ -> local.put("k", "x".repeat(100_000)));
       Await.until(() -> pinnedBytes() > threshold);

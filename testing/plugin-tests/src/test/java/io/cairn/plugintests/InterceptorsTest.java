@@ -303,8 +303,7 @@ final class InterceptorsTest {
     Semaphore wakes = new Semaphore(0);
     try (PluginServer server = start(new Given("limit", 0, LONG, onlyEntries));
         WatchStream deletions = server.store().watch().open(Caller.LOCAL, wakes::release)) {
-      deletions.create(
-          new WatchRequest(KeyRange.ZERO, KeyRange.ZERO, 1, false, true, false, false, 0, false));
+      deletions.create(WatchRequest.of(KeyRange.ALL, 1).withFilters(true, false));
       assertThat(next(deletions, wakes)).isInstanceOf(WatchMessage.Created.class);
       Locks locks = new Locks(server.store());
       var _ = await(locks.lock(CLIENT, Bytes.utf8("lock"), 0));
@@ -417,7 +416,7 @@ final class InterceptorsTest {
   }
 
   private static WatchRequest watch(String key, long id) {
-    return new WatchRequest(Bytes.utf8(key), Bytes.EMPTY, 0, false, false, false, false, id, false);
+    return WatchRequest.of(KeyRange.single(Bytes.utf8(key)), 0).withWatchId(id);
   }
 
   private static WatchMessage next(WatchStream stream, Semaphore wakes)

@@ -103,17 +103,7 @@ final class RevisionFeed implements AutoCloseable {
                     hasNews.set(true);
                     woken.raise();
                   });
-      stream.create(
-          new WatchRequest(
-              KeyRange.ZERO,
-              KeyRange.ZERO,
-              last + 1,
-              false,
-              false,
-              false,
-              false,
-              0,
-              usesFragments));
+      stream.create(WatchRequest.of(KeyRange.ALL, last + 1).withFragment(usesFragments));
     }
     return stream;
   }

@@ -268,10 +268,6 @@ final class CacheSegment {
     return at;
   }
 
-  boolean isRetired() {
-    return isRetired;
-  }
-
   void retire() {
     isRetired = true;
     VarHandle.storeStoreFence();

@@ -138,16 +138,7 @@ final class TwinStoresTest {
       default -> {
         KeyRange range = random.range();
         WatchRequest watch =
-            new WatchRequest(
-                range.key(),
-                range.end(),
-                random.below((int) revision + 1),
-                false,
-                false,
-                false,
-                true,
-                0,
-                false);
+            WatchRequest.of(range, random.below((int) revision + 1)).withPrevKv(true);
         yield twin -> {
           twin.watched.create(watch);
           return twin.world.kernel().cluster().list(ANN, false);

@@ -123,12 +123,12 @@ final class InstalledWatchTest {
   private static List<WatchRequest> requests(long from) {
     return List.of(
         WatchClient.everything(from),
-        WatchClient.withPrevKv(WatchClient.everything(from)),
+        WatchClient.everything(from).withPrevKv(true),
         WatchClient.watching("key-1", "key-3", from),
         WatchClient.watching("key-7", "", from),
-        WatchClient.withPrevKv(WatchClient.watching("key-2", "", from)),
-        WatchClient.without(WatchClient.everything(from), true, false),
-        WatchClient.withFragments(WatchClient.watching("key-", "key.", from)),
+        WatchClient.watching("key-2", "", from).withPrevKv(true),
+        WatchClient.everything(from).withFilters(true, false),
+        WatchClient.watching("key-", "key.", from).withFragment(true),
         WatchClient.everything(from + 30),
         WatchClient.watching("key-1", "key-5", from + 60),
         WatchClient.watching("key-1", "key-5", from + 130));

@@ -49,8 +49,8 @@ final class LargeRevisionWatchTest {
       List<WatchRequest> requests =
           List.of(
               WatchClient.everything(0),
-              WatchClient.withPrevKv(WatchClient.everything(0)),
-              WatchClient.withFragments(WatchClient.watching("key", "kez", 0)),
+              WatchClient.everything(0).withPrevKv(true),
+              WatchClient.watching("key", "kez", 0).withFragment(true),
               WatchClient.watching("key20", "", 0));
       requests.forEach(stream::create);
       take(world, stream);
@@ -109,7 +109,7 @@ final class LargeRevisionWatchTest {
       boolean reads, boolean physical, String outcome) {
     try (KernelWorld world = filledWorld()) {
       WatchStream stream = world.kernel().watch().open(Caller.LOCAL, () -> {});
-      stream.create(WatchClient.withFragments(WatchClient.watching("key", "kez", 0)));
+      stream.create(WatchClient.watching("key", "kez", 0).withFragment(true));
       take(world, stream);
 
       CompletableFuture<?> compacted = rewriteAndCompact(world, physical);

@@ -2,7 +2,6 @@
 package io.cairn.kernel.watch;
 
 import static io.cairn.kernel.watch.WatchClient.watching;
-import static io.cairn.kernel.watch.WatchClient.withProgress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -52,7 +51,7 @@ final class ResumptionTest {
 
   @Test
   void watcherThatExpectsProgressIsToldItsRevisionFirst() {
-    WatchClient client = watch(withProgress(QUIET));
+    WatchClient client = watch(QUIET.withProgressNotify(true));
     long revision = world.putNow("busy", "1");
     world.compact(revision);
 

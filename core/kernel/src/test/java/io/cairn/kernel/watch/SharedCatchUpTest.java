@@ -3,9 +3,6 @@ package io.cairn.kernel.watch;
 
 import static io.cairn.kernel.watch.WatchClient.everything;
 import static io.cairn.kernel.watch.WatchClient.watching;
-import static io.cairn.kernel.watch.WatchClient.withFragments;
-import static io.cairn.kernel.watch.WatchClient.withPrevKv;
-import static io.cairn.kernel.watch.WatchClient.without;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -142,9 +139,9 @@ final class SharedCatchUpTest {
             List.of(
                 both,
                 watching("a", "b", 2),
-                without(both, true, false),
-                without(both, false, true),
-                withPrevKv(both)));
+                both.withFilters(true, false),
+                both.withFilters(false, true),
+                both.withPrevKv(true)));
 
     assertThat(received.stream().map(SharedCatchUpTest::events))
         .containsExactly(
@@ -158,7 +155,7 @@ final class SharedCatchUpTest {
     world.forget();
 
     List<List<String>> received =
-        catchUp(List.of(watching("a", "", 2), withFragments(watching("a", "", 2))));
+        catchUp(List.of(watching("a", "", 2), watching("a", "", 2).withFragment(true)));
 
     assertThat(received.get(0)).hasSize(1);
     assertThat(received.get(1)).hasSize(2);

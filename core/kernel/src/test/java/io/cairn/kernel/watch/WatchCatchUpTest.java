@@ -3,8 +3,6 @@ package io.cairn.kernel.watch;
 
 import static io.cairn.kernel.watch.WatchClient.everything;
 import static io.cairn.kernel.watch.WatchClient.watching;
-import static io.cairn.kernel.watch.WatchClient.withFragments;
-import static io.cairn.kernel.watch.WatchClient.withPrevKv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -31,7 +29,7 @@ final class WatchCatchUpTest {
     world.deleteNow("a");
     world.forget();
     client.stream.create(watching("a", "c", 2));
-    client.stream.create(withPrevKv(everything(4)));
+    client.stream.create(everything(4).withPrevKv(true));
     world.time.run();
 
     assertThat(client.takeAll()).containsExactly("6 #0 created", "6 #1 created");
@@ -57,7 +55,7 @@ final class WatchCatchUpTest {
     }
     small.publish();
     small.forget();
-    pieces.stream.create(withFragments(watching("key", "kez", 2)));
+    pieces.stream.create(watching("key", "kez", 2).withFragment(true));
 
     int fragments = 0;
     for (int dry = 0; dry < 2; dry++) {

@@ -4,6 +4,7 @@ package io.cairn.kernel.watch;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.EventFormat;
+import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValue;
 import io.cairn.spi.store.KeyValueFormat;
 import io.cairn.spi.store.WatchMessage;
@@ -26,77 +27,11 @@ final class WatchClient {
   }
 
   static WatchRequest watching(String key, String end, long start) {
-    return new WatchRequest(
-        Bytes.utf8(key), Bytes.utf8(end), start, false, false, false, false, 0, false);
+    return WatchRequest.of(new KeyRange(Bytes.utf8(key), Bytes.utf8(end)), start);
   }
 
   static WatchRequest everything(long start) {
     return watching("\0", "\0", start);
-  }
-
-  static WatchRequest withId(WatchRequest request, long id) {
-    return new WatchRequest(
-        request.key(),
-        request.rangeEnd(),
-        request.startRevision(),
-        request.progressNotify(),
-        request.noPut(),
-        request.noDelete(),
-        request.prevKv(),
-        id,
-        request.fragment());
-  }
-
-  static WatchRequest withPrevKv(WatchRequest request) {
-    return new WatchRequest(
-        request.key(),
-        request.rangeEnd(),
-        request.startRevision(),
-        request.progressNotify(),
-        request.noPut(),
-        request.noDelete(),
-        true,
-        request.watchId(),
-        request.fragment());
-  }
-
-  static WatchRequest withFragments(WatchRequest request) {
-    return new WatchRequest(
-        request.key(),
-        request.rangeEnd(),
-        request.startRevision(),
-        request.progressNotify(),
-        request.noPut(),
-        request.noDelete(),
-        request.prevKv(),
-        request.watchId(),
-        true);
-  }
-
-  static WatchRequest withProgress(WatchRequest request) {
-    return new WatchRequest(
-        request.key(),
-        request.rangeEnd(),
-        request.startRevision(),
-        true,
-        request.noPut(),
-        request.noDelete(),
-        request.prevKv(),
-        request.watchId(),
-        request.fragment());
-  }
-
-  static WatchRequest without(WatchRequest request, boolean puts, boolean deletions) {
-    return new WatchRequest(
-        request.key(),
-        request.rangeEnd(),
-        request.startRevision(),
-        request.progressNotify(),
-        puts,
-        deletions,
-        request.prevKv(),
-        request.watchId(),
-        request.fragment());
   }
 
   boolean isAwake() {

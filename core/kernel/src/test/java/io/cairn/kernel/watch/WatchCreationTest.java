@@ -3,7 +3,6 @@ package io.cairn.kernel.watch;
 
 import static io.cairn.kernel.watch.WatchClient.everything;
 import static io.cairn.kernel.watch.WatchClient.watching;
-import static io.cairn.kernel.watch.WatchClient.withId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.kernel.options.KernelOptions;
@@ -37,10 +36,10 @@ final class WatchCreationTest {
 
   @Test
   void idsAreAssignedFromZeroAndSkipThoseInUse() {
-    client.stream.create(withId(everything(0), 1));
+    client.stream.create(everything(0).withWatchId(1));
     client.stream.create(everything(0));
     client.stream.create(everything(0));
-    client.stream.create(withId(everything(0), -5));
+    client.stream.create(everything(0).withWatchId(-5));
 
     assertThat(client.takeAll())
         .containsExactly("1 #1 created", "1 #0 created", "1 #2 created", "1 #-5 created");
@@ -48,8 +47,8 @@ final class WatchCreationTest {
 
   @Test
   void idInUseIsRefusedAndStreamContinues() {
-    client.stream.create(withId(everything(0), 7));
-    client.stream.create(withId(everything(0), 7));
+    client.stream.create(everything(0).withWatchId(7));
+    client.stream.create(everything(0).withWatchId(7));
     world.putNow("a", "1");
 
     assertThat(client.takeAll())
@@ -132,7 +131,7 @@ final class WatchCreationTest {
     assertThat(client.takeAll())
         .containsExactly("4 #0 created", "0 #0 canceled at 4", "4 #1 created", "4 #1 events -a@4");
     // The id stays taken until the client cancels too.
-    client.stream.create(withId(everything(0), 0));
+    client.stream.create(everything(0).withWatchId(0));
     client.stream.cancel(0);
     client.stream.cancel(0);
     assertThat(client.takeAll()).containsExactly("4 #2 created", "4 #0 canceled");
@@ -140,11 +139,11 @@ final class WatchCreationTest {
 
   @Test
   void cancelledWatcherSendsNothingAndFreesItsId() {
-    client.stream.create(withId(everything(0), 3));
+    client.stream.create(everything(0).withWatchId(3));
     world.putNow("a", "1");
     client.stream.cancel(3);
     client.stream.cancel(4);
-    client.stream.create(withId(everything(0), 3));
+    client.stream.create(everything(0).withWatchId(3));
     world.putNow("a", "2");
 
     assertThat(client.takeAll())

@@ -3,9 +3,6 @@ package io.cairn.kernel.watch;
 
 import static io.cairn.kernel.watch.WatchClient.everything;
 import static io.cairn.kernel.watch.WatchClient.watching;
-import static io.cairn.kernel.watch.WatchClient.withFragments;
-import static io.cairn.kernel.watch.WatchClient.withPrevKv;
-import static io.cairn.kernel.watch.WatchClient.without;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.spi.store.Bytes;
@@ -25,10 +22,10 @@ final class WatchEventsTest {
 
   @Test
   void filtersAndPreviousKeyValues() {
-    client.stream.create(without(everything(0), true, false));
-    client.stream.create(without(watching("a", "b", 0), false, true));
-    client.stream.create(withPrevKv(watching("a", "", 0)));
-    client.stream.create(without(everything(0), true, true));
+    client.stream.create(everything(0).withFilters(true, false));
+    client.stream.create(watching("a", "b", 0).withFilters(false, true));
+    client.stream.create(watching("a", "", 0).withPrevKv(true));
+    client.stream.create(everything(0).withFilters(true, true));
     world.putNow("a", "1");
     world.putNow("a", "2");
     world.deleteNow("a");
@@ -48,7 +45,7 @@ final class WatchEventsTest {
   @Test
   void deletionAndPutOfOneRevisionAreTwoEvents() {
     world.putNow("a", "1");
-    client.stream.create(withPrevKv(watching("a", "", 0)));
+    client.stream.create(watching("a", "", 0).withPrevKv(true));
     world.revision().delete("a").put("a", "2").publish();
     world.revision().put("a", "3").delete("a").publish();
 
@@ -62,7 +59,7 @@ final class WatchEventsTest {
     world.putNow("a", "2");
     world.putNow("a", "3");
     world.compact(3);
-    client.stream.create(withPrevKv(watching("a", "", 3)));
+    client.stream.create(watching("a", "", 3).withPrevKv(true));
 
     assertThat(client.takeAll()).containsExactly("4 #0 created", "4 #0 events a=2@3 a=3@4(2)");
   }
@@ -71,7 +68,7 @@ final class WatchEventsTest {
   void previousKeyValueThatHasLeftMemoryIsFetched() {
     world.previousInMemory = false;
     world.putNow("a", "1");
-    client.stream.create(withPrevKv(watching("a", "", 0)));
+    client.stream.create(watching("a", "", 0).withPrevKv(true));
     world.putNow("a", "2");
     assertThat(client.takeAll()).containsExactly("2 #0 created");
 
@@ -137,7 +134,7 @@ final class WatchEventsTest {
   /** A member must not need memory for all previous values of a deletion at once. */
   @Test
   void revisionLargerThanMembersCanHoldIsSplitForEveryWatcher() {
-    client.stream.create(withPrevKv(watching("a", "z", 0)));
+    client.stream.create(watching("a", "z", 0).withPrevKv(true));
     String large = "x".repeat(1 << 20);
     for (char key = 'a'; key < 'u'; key++) {
       world.putNow(String.valueOf(key), large);
@@ -162,8 +159,8 @@ final class WatchEventsTest {
     WatchClient whole = small.client();
     WatchClient pieces = small.client();
     whole.stream.create(watching("a", "z", 0));
-    pieces.stream.create(withFragments(watching("a", "z", 0)));
-    pieces.stream.create(withFragments(everything(0)));
+    pieces.stream.create(watching("a", "z", 0).withFragment(true));
+    pieces.stream.create(everything(0).withFragment(true));
     String value = "x".repeat(100);
     small.revision().put("a", value).put("b", value).put("c", value);
     small.put("d", value).put("e", "x".repeat(500)).put("f", value).publish();
@@ -187,8 +184,8 @@ final class WatchEventsTest {
   void nothingComesBetweenFragmentsOfARevision() {
     WatchWorld small = new WatchWorld(300);
     WatchClient several = small.client();
-    several.stream.create(withFragments(everything(0)));
-    several.stream.create(withFragments(everything(0)));
+    several.stream.create(everything(0).withFragment(true));
+    several.stream.create(everything(0).withFragment(true));
     several.takeAll();
     String value = "v".repeat(200);
     small.revision().put("a", value).put("b", value).publish();
@@ -214,8 +211,8 @@ final class WatchEventsTest {
   @Test
   void largeEventsWithPreviousValuesAreSharedByWatchers() {
     world.putNow("a", "1");
-    client.stream.create(withPrevKv(everything(0)));
-    client.stream.create(withPrevKv(watching("a", "", 0)));
+    client.stream.create(everything(0).withPrevKv(true));
+    client.stream.create(watching("a", "", 0).withPrevKv(true));
     client.takeAll();
 
     world.putNow("a", "v".repeat(SharedEvents.KEY_VALUE_BYTES_MIN));

@@ -176,7 +176,7 @@ final class WatchHistoryTest {
 
     private void create(WatchRequest request) {
       long id = ids++;
-      WatchRequest named = WatchClient.withId(request, id);
+      WatchRequest named = request.withWatchId(id);
       expectations.put(id, new Expectation(world, named));
       client.stream.create(named);
     }

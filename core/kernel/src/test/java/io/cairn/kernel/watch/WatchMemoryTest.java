@@ -2,7 +2,6 @@
 package io.cairn.kernel.watch;
 
 import static io.cairn.kernel.watch.WatchClient.watching;
-import static io.cairn.kernel.watch.WatchClient.withId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.spi.memory.ClientMemory;
@@ -46,8 +45,8 @@ final class WatchMemoryTest {
   void refusedAndCancelledWatchersReleaseTheirMemory() {
     String key = "k".repeat(10_000);
     for (int i = 0; i < 20; i++) {
-      client.stream.create(withId(watching(key, "", 0), 7));
-      client.stream.create(withId(watching(key, "", 0), 7));
+      client.stream.create(watching(key, "", 0).withWatchId(7));
+      client.stream.create(watching(key, "", 0).withWatchId(7));
       client.stream.create(watching(key, "a", 0));
       client.stream.create(watching(key, "", -1));
       IntStream.range(0, 10).forEach(_ -> world.putNow(key, "v"));

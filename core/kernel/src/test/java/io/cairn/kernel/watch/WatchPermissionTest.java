@@ -35,8 +35,7 @@ final class WatchPermissionTest {
       change(world, new AuthRequest.Enable());
 
       WatchStream stream = world.kernel().watch().open(NamedCallers.caller("ann"), () -> {});
-      stream.create(
-          new WatchRequest(Bytes.utf8("k"), Bytes.EMPTY, 0, false, false, false, false, 0, false));
+      stream.create(WatchRequest.of(KeyRange.single(Bytes.utf8("k")), 0));
       change(world, new AuthRequest.RoleAdd("another"));
 
       assertThat(stream.next()).isInstanceOf(WatchMessage.Created.class);

@@ -4,8 +4,6 @@ package io.cairn.kernel.watch;
 import static io.cairn.kernel.watch.WatchClient.everything;
 import static io.cairn.kernel.watch.WatchClient.text;
 import static io.cairn.kernel.watch.WatchClient.watching;
-import static io.cairn.kernel.watch.WatchClient.withProgress;
-import static io.cairn.kernel.watch.WatchClient.without;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Objects;
@@ -48,7 +46,7 @@ final class WatchProgressTest {
   @Test
   void automaticProgressIsNotAheadOfTheRequestedOneThatFollows() {
     client.stream.create(watching("b", "", 0));
-    client.stream.create(withProgress(without(watching("a", "", 0), true, false)));
+    client.stream.create(watching("a", "", 0).withFilters(true, false).withProgressNotify(true));
     client.takeAll();
     world.putNow("a", "1");
     world.putNow("b", "1");
@@ -95,10 +93,10 @@ final class WatchProgressTest {
 
   @Test
   void progressIsNotifiedToIdleWatchersThatRequestedIt() {
-    client.stream.create(withProgress(watching("a", "", 0)));
-    client.stream.create(withProgress(watching("b", "", 0)));
+    client.stream.create(watching("a", "", 0).withProgressNotify(true));
+    client.stream.create(watching("b", "", 0).withProgressNotify(true));
     client.stream.create(watching("c", "", 0));
-    client.stream.create(withProgress(watching("d", "", 99)));
+    client.stream.create(watching("d", "", 99).withProgressNotify(true));
     client.takeAll();
     world.putNow("a", "1");
     client.takeAll();

@@ -26,14 +26,14 @@ import io.cairn.spi.store.WatchStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Active watchers are cancelled when their read permission is revoked. */
 final class WatchRightsTest {
   private final KernelWorld.Guard guard = NamedCallers.guard();
-  private final KernelWorld world = new KernelWorld(() -> guard);
+  @AutoClose private final KernelWorld world = new KernelWorld(() -> guard);
 
   /** A client that asks for messages when it is woken, as transports do. */
   private final class Client {
@@ -95,11 +95,6 @@ final class WatchRightsTest {
     grant("b");
     change(new AuthRequest.UserGrantRole("ann", "a"));
     change(new AuthRequest.UserGrantRole("ann", "b"));
-  }
-
-  @AfterEach
-  void end() {
-    world.close();
   }
 
   @Test
@@ -181,7 +176,7 @@ final class WatchRightsTest {
     ann.stream.requestProgress();
     assertThat(ann.stream.next()).isInstanceOf(WatchMessage.Events.class);
     ann.stream.cancel(1);
-    ann.stream.create(WatchClient.withId(WatchClient.watching("b", "c", 0), 1));
+    ann.stream.create(WatchClient.watching("b", "c", 0).withWatchId(1));
 
     change(new AuthRequest.UserRevokeRole("ann", "a"));
 

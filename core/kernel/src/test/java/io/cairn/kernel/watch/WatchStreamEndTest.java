@@ -3,8 +3,6 @@ package io.cairn.kernel.watch;
 
 import static io.cairn.kernel.watch.WatchClient.everything;
 import static io.cairn.kernel.watch.WatchClient.watching;
-import static io.cairn.kernel.watch.WatchClient.withId;
-import static io.cairn.kernel.watch.WatchClient.withProgress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -63,7 +61,7 @@ final class WatchStreamEndTest {
   void closedStreamLeavesNothingBehind() {
     world.putNow("a", "1");
     world.forget();
-    client.stream.create(withProgress(everything(2)));
+    client.stream.create(everything(2).withProgressNotify(true));
     client.stream.create(watching("a", "", 2));
     client.takeAll();
 
@@ -79,7 +77,7 @@ final class WatchStreamEndTest {
   @Test
   void clientThatReadsNoResponsesIsCutOff() {
     for (int i = 0; i <= RequestOrder.WAITING_MAX; i++) {
-      client.stream.create(withId(everything(-1), 5));
+      client.stream.create(everything(-1).withWatchId(5));
     }
 
     assertThatThrownBy(client::take)

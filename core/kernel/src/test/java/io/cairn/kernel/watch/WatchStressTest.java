@@ -69,7 +69,7 @@ final class WatchStressTest {
       ranges.add(new KeyRange(from, to));
       received.add(1L);
       twice.add(false);
-      stream.create(new WatchRequest(from, to, 2, false, false, false, false, 0, false));
+      stream.create(WatchRequest.of(new KeyRange(from, to), 2));
     }
 
     private void pump() {

@@ -12,22 +12,17 @@ import io.cairn.spi.store.WatchMessage;
 import io.cairn.spi.store.WatchStream;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Watches and leases of a whole kernel: real index, cache, flushing and recovery. */
 final class WatchedKernelTest {
-  private final KernelWorld world = new KernelWorld();
-
-  @AfterEach
-  void close() {
-    world.close();
-  }
+  @AutoClose private final KernelWorld world = new KernelWorld();
 
   @Test
   void leaseExpiryIsSentAsOneRevisionOfDeletions() {
     WatchStream stream = open();
-    stream.create(WatchClient.withPrevKv(WatchClient.everything(0)));
+    stream.create(WatchClient.everything(0).withPrevKv(true));
     world.done(world.kernel().lease().grant(Caller.LOCAL, 7, 5));
     put("b", "2", 7);
     put("a", "1", 7);
@@ -76,7 +71,7 @@ final class WatchedKernelTest {
     world.crash(world.engine().commits());
     world.time.run();
     WatchStream stream = open();
-    stream.create(WatchClient.withPrevKv(WatchClient.everything(3)));
+    stream.create(WatchClient.everything(3).withPrevKv(true));
     stream.create(WatchClient.everything(2));
 
     assertThat(take(stream))

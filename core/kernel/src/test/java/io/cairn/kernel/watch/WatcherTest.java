@@ -17,7 +17,7 @@ final class WatcherTest {
           (ClientStream) new WatchWorld(1 << 20).client().stream,
           0,
           new KeyRange(FROM, TO),
-          new WatchRequest(FROM, TO, 0, false, false, false, false, 0, false));
+          WatchRequest.of(new KeyRange(FROM, TO), 0));
 
   @Test
   void revisionIsNotedOnceForSeveralMatchingChanges() {

@@ -84,9 +84,7 @@ record MemberHistory(
     KeyRange range = KeyRange.prefix(keys.prefix());
     Thread reader = Thread.currentThread();
     try (WatchStream stream = store.watch().open(caller, () -> LockSupport.unpark(reader))) {
-      stream.create(
-          new WatchRequest(
-              range.key(), range.end(), revision + 1, false, false, false, false, 0, true));
+      stream.create(WatchRequest.of(range, revision + 1).withFragment(true));
       long[] reached = {revision};
       // Another fragment of the revision that has been reached may follow.
       while (reached[0] <= newest) {

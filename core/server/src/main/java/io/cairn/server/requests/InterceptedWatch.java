@@ -36,7 +36,7 @@ final class InterceptedWatch implements WatchStream {
 
   /** A watcher of an empty range. */
   private static final WatchRequest INVALID =
-      new WatchRequest(Bytes.utf8("b"), Bytes.utf8("a"), 0, false, false, false, false, 0, false);
+      WatchRequest.of(new KeyRange(Bytes.utf8("b"), Bytes.utf8("a")), 0);
 
   private record Waiting(long bytes, Runnable request) {}
 

@@ -141,7 +141,7 @@ final class IsolationTest {
             }
             public void start(StoreService store) {
               store.watch().open(Caller.LOCAL, () -> see("watch")).create(
-                  new WatchRequest(Bytes.utf8("k"), Bytes.EMPTY, 0, false, false, false, false, 0, false));
+                  WatchRequest.of(KeyRange.single(Bytes.utf8("k")), 0));
               store.lease().grant(Caller.LOCAL, 0, 60).whenComplete((_, _) -> see("future"));
             }
             public List<Problem> problems() { see("health"); return List.of(); }

@@ -64,8 +64,7 @@ final class KeyChanges implements AutoCloseable {
     this.lane = wait.executor();
     this.charge = wait.memory().newCharge();
     this.stream = watch.open(caller, this::wake);
-    stream.create(
-        new WatchRequest(keys.key(), keys.end(), revision, false, noPut, false, false, 0, false));
+    stream.create(WatchRequest.of(keys, revision).withFilters(noPut, false));
   }
 
   /** Watches only the deletions of {@code keys}. */
