@@ -38,23 +38,18 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests unary calls over a real socket, and the lifecycle of the listener. */
 final class GrpcTransportTest {
   private final ScriptedStore store = new ScriptedStore();
-  private final TransportFixture fixture = new TransportFixture();
+  @AutoClose private final TransportFixture fixture = new TransportFixture();
 
   @BeforeEach
   void start() throws IOException {
     fixture.start(store, TransportOptions.DEFAULT);
-  }
-
-  @AfterEach
-  void stop() {
-    fixture.close();
   }
 
   @Test

@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -30,7 +30,7 @@ final class LargeRequestLoginTest {
   private static final int LARGE = 1_000_000;
 
   private final ScriptedStore store = new ScriptedStore();
-  private final TransportFixture fixture;
+  @AutoClose private final TransportFixture fixture;
 
   LargeRequestLoginTest(Http2Server server) {
     fixture = new TransportFixture(server);
@@ -40,11 +40,6 @@ final class LargeRequestLoginTest {
   void start() throws IOException {
     store.login = _ -> CompletableFuture.failedFuture(new StoreException(new Reason.UserEmpty()));
     fixture.start(store, TransportOptions.DEFAULT);
-  }
-
-  @AfterEach
-  void stop() {
-    fixture.close();
   }
 
   @Test

@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @EnumSource(Http2Server.class)
 final class RefusedCallsTest {
   private final ScriptedStore store = new ScriptedStore();
-  private final TransportFixture fixture;
+  @AutoClose private final TransportFixture fixture;
 
   RefusedCallsTest(Http2Server server) {
     fixture = new TransportFixture(server);
@@ -47,11 +47,6 @@ final class RefusedCallsTest {
   @BeforeEach
   void start() throws IOException {
     fixture.start(store, TransportOptions.DEFAULT);
-  }
-
-  @AfterEach
-  void stop() {
-    fixture.close();
   }
 
   @Test

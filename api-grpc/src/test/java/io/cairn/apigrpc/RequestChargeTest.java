@@ -21,7 +21,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -33,16 +33,11 @@ final class RequestChargeTest {
       PutRequest.newBuilder().setValue(ByteString.copyFrom(new byte[50_000])).build();
 
   private final ScriptedStore store = new ScriptedStore();
-  private final TransportFixture fixture = new TransportFixture(1 << 20);
+  @AutoClose private final TransportFixture fixture = new TransportFixture(1 << 20);
 
   @BeforeEach
   void start() throws IOException {
     fixture.start(store, TransportOptions.DEFAULT);
-  }
-
-  @AfterEach
-  void stop() {
-    fixture.close();
   }
 
   @Test

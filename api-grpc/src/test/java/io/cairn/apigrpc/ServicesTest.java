@@ -84,7 +84,7 @@ import io.netty.util.concurrent.Ticker;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -114,7 +114,7 @@ final class ServicesTest {
           .build();
 
   private final ScriptedStore store = new ScriptedStore();
-  private final TransportFixture fixture;
+  @AutoClose private final TransportFixture fixture;
 
   ServicesTest(Http2Server server) {
     fixture = new TransportFixture(server);
@@ -123,11 +123,6 @@ final class ServicesTest {
   @BeforeEach
   void start() throws IOException {
     fixture.start(store, TransportOptions.DEFAULT);
-  }
-
-  @AfterEach
-  void stop() {
-    fixture.close();
   }
 
   private Object asked() throws InterruptedException {

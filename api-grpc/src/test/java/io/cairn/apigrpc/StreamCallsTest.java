@@ -49,7 +49,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -61,7 +61,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class StreamCallsTest {
 
   private final ScriptedStore store = new ScriptedStore();
-  private final TransportFixture fixture;
+  @AutoClose private final TransportFixture fixture;
 
   StreamCallsTest(Http2Server server) {
     fixture = new TransportFixture(server);
@@ -70,11 +70,6 @@ final class StreamCallsTest {
   @BeforeEach
   void start() throws IOException {
     fixture.start(store, TransportOptions.DEFAULT);
-  }
-
-  @AfterEach
-  void stop() {
-    fixture.close();
   }
 
   /** Records all messages of a stream and its end; reads only as many as requested. */

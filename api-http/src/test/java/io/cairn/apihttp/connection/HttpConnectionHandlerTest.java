@@ -18,7 +18,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,14 +43,9 @@ final class HttpConnectionHandlerTest {
   /** The responders of requests for {@code /later}. The test sends these responses itself. */
   private final List<HttpResponder> later = new ArrayList<>();
 
-  private final EmbeddedConnection connection = new EmbeddedConnection(this::begin);
+  @AutoClose private final EmbeddedConnection connection = new EmbeddedConnection(this::begin);
   private final EmbeddedChannel channel = connection.channel;
   private int cancelled;
-
-  @AfterEach
-  void close() {
-    connection.close();
-  }
 
   private Exchange begin(HttpRequest request, HttpResponder response) {
     begun.add(request.uri());

@@ -26,7 +26,7 @@ import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualTime;
 import java.io.IOException;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -43,7 +43,7 @@ final class LogCompactorTest {
   private final ManualLane lane = new ManualLane();
   private final RaftCore core =
       RaftCore.start(freshMember(1, votersOf(1, 2, 3)), Settings.of(3), world.newRng());
-  private final Wal wal;
+  @AutoClose private final Wal wal;
   private final LogWork log;
   private final LogCompactor compactor;
 
@@ -80,11 +80,6 @@ final class LogCompactorTest {
     receive(new Message.VoteResponse(from(3), true, true));
     receive(new Message.VoteResponse(from(3), false, true));
     write(40);
-  }
-
-  @AfterEach
-  void close() throws IOException {
-    wal.close();
   }
 
   private void step(Input input) {

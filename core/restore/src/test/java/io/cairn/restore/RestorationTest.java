@@ -39,7 +39,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class RestorationTest {
@@ -49,13 +49,9 @@ final class RestorationTest {
           MemberChange.ofInitialMember(4, "m2", List.of("http://two:2380")).encode());
   private static final BulkLoader.Progress SILENT = (rows, bytes) -> {};
 
+  @AutoClose
   private final StorageEngine engine =
       new MemoryBackend().open(new StorageOptions(Path.of("."), Tables.ALL, 1 << 20, Path.of(".")));
-
-  @AfterEach
-  void close() {
-    engine.close();
-  }
 
   @Test
   void historyLeasesAndAlarmsAreKept() throws IOException {

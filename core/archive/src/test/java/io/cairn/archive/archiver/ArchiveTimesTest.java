@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.archive.replay.ArchiveException;
 import java.io.IOException;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,12 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ArchiveTimesTest {
   private static final long DAY_MILLIS = 86_400_000;
 
-  private final ArchivingMember member = new ArchivingMember(1);
-
-  @AfterEach
-  void close() {
-    member.close();
-  }
+  @AutoClose private final ArchivingMember member = new ArchivingMember(1);
 
   /** Writes, and returns a true time at which that write was the newest. */
   private long write() {

@@ -28,7 +28,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,12 +44,7 @@ final class ArchiverTest {
   /** Records of this size fill the recent log quickly. */
   private static final String LARGE = "x".repeat(20_000);
 
-  private final ArchivingMember member = new ArchivingMember(1);
-
-  @AfterEach
-  void close() {
-    member.close();
-  }
+  @AutoClose private final ArchivingMember member = new ArchivingMember(1);
 
   private List<Segment.Kind> kinds() throws IOException {
     return member.segments().stream().map(Segment::kind).toList();

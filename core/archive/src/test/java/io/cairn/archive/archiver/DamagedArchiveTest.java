@@ -15,7 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -44,12 +44,7 @@ final class DamagedArchiveTest {
               _ -> "<html>Sign in</html>".getBytes(StandardCharsets.UTF_8),
               "is not an object of a Cairn archive"));
 
-  private final ArchivingMember member = new ArchivingMember(1);
-
-  @AfterEach
-  void close() {
-    member.close();
-  }
+  @AutoClose private final ArchivingMember member = new ArchivingMember(1);
 
   private static byte[] flipped(byte[] object, int at) {
     object[at] ^= 4;

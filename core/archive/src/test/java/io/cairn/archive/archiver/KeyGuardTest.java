@@ -10,7 +10,7 @@ import io.cairn.virtualtime.VirtualTime;
 import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -27,12 +27,7 @@ final class KeyGuardTest {
     NO_KEY_AND_FORCED_CLUSTER
   }
 
-  private final ArchivingMember member = new ArchivingMember(1);
-
-  @AfterEach
-  void close() {
-    member.close();
-  }
+  @AutoClose private final ArchivingMember member = new ArchivingMember(1);
 
   private void restartWith(Slip slip) {
     if (slip == Slip.NO_KEY_AFTER_ENCRYPTION_WAS_ENABLED) {

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,12 +21,7 @@ final class LostObjectsTest {
   private static final long MINUTE_MILLIS = 60_000;
   private static final long YEAR_MILLIS = TimeUnit.DAYS.toMillis(365);
 
-  private final ArchivingMember member = new ArchivingMember(1);
-
-  @AfterEach
-  void close() {
-    member.close();
-  }
+  @AutoClose private final ArchivingMember member = new ArchivingMember(1);
 
   private void writeForMinutes(int minutes) {
     for (int i = 0; i < minutes; i++) {

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,12 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Merging leaves every revision restorable, whatever happens concurrently. */
 final class MergerTest {
-  private final ArchivingMember member = new ArchivingMember(1);
-
-  @AfterEach
-  void close() {
-    member.close();
-  }
+  @AutoClose private final ArchivingMember member = new ArchivingMember(1);
 
   @BeforeEach
   void useLargerObjects() {

@@ -14,7 +14,7 @@ import io.cairn.spi.store.PutRequest;
 import java.io.IOException;
 import java.util.List;
 import java.util.TreeMap;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,12 +24,7 @@ final class SightingsTest {
   private static final long OTHER_MEMBER = 9;
   private static final long CHECK_MILLIS = 130_000;
 
-  private final ArchivingMember member = new ArchivingMember(1).start();
-
-  @AfterEach
-  void close() {
-    member.close();
-  }
+  @AutoClose private final ArchivingMember member = new ArchivingMember(1).start();
 
   @Test
   void formerLeaderMarksItsArchiveUntilTheNextWriteIsInIt() throws IOException {

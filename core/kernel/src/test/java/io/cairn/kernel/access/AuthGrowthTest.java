@@ -22,12 +22,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests how the kernel enforces the memory limit for users and roles. */
 final class AuthGrowthTest {
+  @AutoClose
   private final KernelWorld world =
       new KernelWorld(
           KernelWorld.options(new KernelOptions.Flush(10_000, 8 << 20, 100, 50_000, 32 << 20)),
@@ -37,11 +38,6 @@ final class AuthGrowthTest {
   void begin() {
     world.raiseLevel(FeatureLevel.ACCESS_CONTROL);
     change(new AuthRequest.RoleAdd("shop"));
-  }
-
-  @AfterEach
-  void end() {
-    world.close();
   }
 
   private CompletionStage<AuthResult> execute(String user, AuthRequest request) {

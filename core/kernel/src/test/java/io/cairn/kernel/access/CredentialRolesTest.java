@@ -20,7 +20,7 @@ import io.cairn.spi.store.Reason;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
  * Tests callers whose credentials grant roles. A token is either a list of roles or a user name.
  */
 final class CredentialRolesTest {
+  @AutoClose
   private final KernelWorld world =
       new KernelWorld(() ->
           new KernelWorld.Guard(
@@ -66,11 +67,6 @@ final class CredentialRolesTest {
   private static AuthRequest grant(String role) {
     return new AuthRequest.RoleGrantPermission(
         role, new Permission(Permission.Kind.READWRITE, KeyRange.prefix(Bytes.utf8(role))));
-  }
-
-  @AfterEach
-  void end() {
-    world.close();
   }
 
   private CompletionStage<PutResult> put(String roles, String key, long lease) {

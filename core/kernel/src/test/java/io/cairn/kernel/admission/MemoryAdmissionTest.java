@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,12 +41,7 @@ final class MemoryAdmissionTest {
   private static final String OTHER_URL = "http://127.0.0.9:2380";
   private static final DeleteRequest EVERYTHING = new DeleteRequest(KeyRange.ALL, false);
 
-  private KernelWorld world = new KernelWorld(options(LIMIT));
-
-  @AfterEach
-  void close() {
-    world.close();
-  }
+  @AutoClose private KernelWorld world = new KernelWorld(options(LIMIT));
 
   @ParameterizedTest
   @ValueSource(ints = {8, 70, 1001, 9000})

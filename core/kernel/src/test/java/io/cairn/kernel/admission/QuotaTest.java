@@ -39,7 +39,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,12 +54,7 @@ final class QuotaTest {
   private static final long OTHER = 9;
   private static final String OTHER_URL = "http://127.0.0.9:2380";
 
-  private KernelWorld world = new KernelWorld(options().build(), NamedCallers::guard);
-
-  @AfterEach
-  void close() {
-    world.close();
-  }
+  @AutoClose private KernelWorld world = new KernelWorld(options().build(), NamedCallers::guard);
 
   @ParameterizedTest
   @ValueSource(strings = {"/registry/maps/ns/%d", "/queue/%d", "/jobs/%d/state", "flat-%d"})

@@ -23,16 +23,11 @@ import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class CompactorTest {
-  private final KernelWorld world = new KernelWorld();
-
-  @AfterEach
-  void close() {
-    world.close();
-  }
+  @AutoClose private final KernelWorld world = new KernelWorld();
 
   @Test
   void physicalCompactionIsAnsweredWhenTheEngineHasFreedTheRecords() {

@@ -12,7 +12,7 @@ import io.cairn.spi.store.KeyValueFormat;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +21,7 @@ final class ComparesTest {
   private static final int KEYS = 100;
   private static final long LEASE = 7;
 
-  private final KeyIndex index = new KeyIndex();
+  @AutoClose private final KeyIndex index = new KeyIndex();
 
   /** The number of records of each look-up. */
   private final List<Integer> lookups = new ArrayList<>();
@@ -33,11 +33,6 @@ final class ComparesTest {
     for (int i = 0; i < KEYS; i++) {
       index.writer().put(key(i), i + 2, 0, 0, LEASE);
     }
-  }
-
-  @AfterEach
-  void close() {
-    index.close();
   }
 
   @Test

@@ -15,7 +15,7 @@ import io.cairn.spi.store.Alarm.Kind;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class AlarmRegistryTest {
@@ -24,13 +24,10 @@ final class AlarmRegistryTest {
   private static final Alarm CORRUPT_0 = new Alarm(0, Kind.CORRUPT);
 
   private final AlarmRegistry registry = new AlarmRegistry();
+
+  @AutoClose
   private final StorageEngine engine =
       new MemoryBackend().open(new StorageOptions(Path.of("."), Tables.ALL, 1 << 20, Path.of(".")));
-
-  @AfterEach
-  void close() {
-    engine.close();
-  }
 
   @Test
   void raisedAlarmsAreListedByKind() {

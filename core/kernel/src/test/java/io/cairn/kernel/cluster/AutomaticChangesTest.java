@@ -13,18 +13,13 @@ import io.cairn.spi.store.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** A kernel consults members 1 and 2 before it changes the membership on its own. */
 final class AutomaticChangesTest {
-  private final KernelWorld world = new KernelWorld();
+  @AutoClose private final KernelWorld world = new KernelWorld();
   private final List<PeerRequest> asked = new ArrayList<>();
-
-  @AfterEach
-  void close() {
-    world.close();
-  }
 
   @Test
   void lostMemberIsNotRemovedWhileASecondOfThreeIsDamaged() {

@@ -27,7 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +37,7 @@ final class ClusterFacadeTest {
   private static final Member SELF =
       new Member(KernelWorld.MEMBER, "m5", PEER, List.of("http://127.0.0.1:2379"), false);
 
-  private final KernelWorld world = new KernelWorld();
+  @AutoClose private final KernelWorld world = new KernelWorld();
   private final ClusterService cluster = world.kernel().cluster();
 
   @BeforeEach
@@ -54,11 +54,6 @@ final class ClusterFacadeTest {
         .proposeChange(
             MemberChange.ofInitialMember(KernelWorld.MEMBER, "", PEER).encode(),
             new PendingResult<>(Bytes.EMPTY));
-  }
-
-  @AfterEach
-  void close() {
-    world.close();
   }
 
   @Test

@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class MemberRegistryTest {
@@ -26,13 +26,10 @@ final class MemberRegistryTest {
   private static final List<String> URL_3 = List.of("http://127.0.0.3:2380");
 
   private final MemberRegistry registry = new MemberRegistry();
+
+  @AutoClose
   private final StorageEngine engine =
       new MemoryBackend().open(new StorageOptions(Path.of("."), Tables.ALL, 1 << 20, Path.of(".")));
-
-  @AfterEach
-  void close() {
-    engine.close();
-  }
 
   @Test
   void initialMembersAreKnownByNameAndVote() {

@@ -11,7 +11,7 @@ import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Member;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class SelfRegistrationTest {
@@ -19,12 +19,7 @@ final class SelfRegistrationTest {
   private static final long OTHER = 9;
   private static final long VOTER = 8;
 
-  private final KernelWorld world = new KernelWorld();
-
-  @AfterEach
-  void close() {
-    world.close();
-  }
+  @AutoClose private final KernelWorld world = new KernelWorld();
 
   @Test
   void memberWithTheSameUrlIsReplacedOnlyWhenItIsSilent() {

@@ -11,7 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -45,18 +45,13 @@ final class LargeDeletionTest {
 
   private record Change(KeyValue kv, int sub) {}
 
-  private final KeyIndex index = new KeyIndex();
+  @AutoClose private final KeyIndex index = new KeyIndex();
   private final IndexWriter writer = index.writer();
   private final List<Change> changes = new ArrayList<>();
   private long revision = 1000;
   private long fullBytes;
   private long chargedBytes;
   private long peakBytes;
-
-  @AfterEach
-  void close() {
-    index.close();
-  }
 
   @ParameterizedTest
   @FieldSource("STORES")

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,16 +20,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class LeafPackingTest {
   private static final int KEYS = 40_000;
 
-  private final KeyIndex index = new KeyIndex();
+  @AutoClose private final KeyIndex index = new KeyIndex();
   private final IndexWriter writer = index.writer();
   private final Random random = new Random(1);
   private final List<Bytes> keys = new ArrayList<>();
   private long revision = 100_000;
-
-  @AfterEach
-  void close() {
-    index.close();
-  }
 
   @ParameterizedTest
   @CsvSource({"0, 5, 0", "60, 5, 0", "60, 5, 7", "60, 55, 7", "60, 98, 0", "600, 30, 0"})

@@ -7,7 +7,7 @@ import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,7 +18,7 @@ final class PastCountsTest {
   private static final int KEYS = 5000;
   private static final Bytes END = Bytes.utf8("l");
 
-  private final KeyIndex index = new KeyIndex();
+  @AutoClose private final KeyIndex index = new KeyIndex();
   private final IndexWriter writer = index.writer();
   private final PastCounts counts = new PastCounts(this::scan);
   private long visited;
@@ -33,11 +33,6 @@ final class PastCountsTest {
       writer.put(key(i / 3).successor(), 3, i + 1);
     }
     writer.publish(4);
-  }
-
-  @AfterEach
-  void close() {
-    index.close();
   }
 
   @Test

@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -35,18 +35,13 @@ final class LongRangeTest {
 
   private static final RangeRequest ALL = RangeRequest.of(KeyRange.ALL);
 
-  private final KernelWorld world = new KernelWorld();
+  @AutoClose private final KernelWorld world = new KernelWorld();
 
   @BeforeEach
   void fill() {
     for (int i = 0; i < KEYS; i++) {
       put(i, VALUE_BYTES);
     }
-  }
-
-  @AfterEach
-  void close() {
-    world.close();
   }
 
   @Test

@@ -21,18 +21,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class RangePagesTest {
   private static final int MEGABYTE = 1 << 20;
 
-  private final KernelWorld world = new KernelWorld();
-
-  @AfterEach
-  void close() {
-    world.close();
-  }
+  @AutoClose private final KernelWorld world = new KernelWorld();
 
   @Test
   void firstPartHasTenKeysAndLaterOnesTwiceAsManyWhileSmall() {

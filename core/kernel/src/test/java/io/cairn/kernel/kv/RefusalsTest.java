@@ -24,7 +24,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -208,16 +208,11 @@ final class RefusalsTest {
               kv -> kv.compact(CALLER, new CompactRequest(-1, true)),
               new Reason.Compacted(-1)));
 
-  private final KernelWorld world = new KernelWorld();
+  @AutoClose private final KernelWorld world = new KernelWorld();
   private final KvService kv = world.kernel().kv();
 
   RefusalsTest() {
     world.done(kv.put(CALLER, PUT));
-  }
-
-  @AfterEach
-  void close() {
-    world.close();
   }
 
   @ParameterizedTest(name = "{0}")

@@ -18,16 +18,11 @@ import io.cairn.spi.store.TxnRequest;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class UsageReaderTest {
-  private final KernelWorld world = new KernelWorld();
-
-  @AfterEach
-  void close() {
-    world.close();
-  }
+  @AutoClose private final KernelWorld world = new KernelWorld();
 
   @Test
   void smallRangeIsExactAndOmitsDeletedKeysAndNeighbours() {

@@ -28,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,7 +40,7 @@ final class WaitsTest {
   private static final KeyRange KEYS = KeyRange.prefix(NAME);
 
   private boolean areTokensExpired;
-  private final KernelWorld world = new KernelWorld(this::guard);
+  @AutoClose private final KernelWorld world = new KernelWorld(this::guard);
   private final Locks locks = new Locks(world.kernel());
   private final Elections elections = new Elections(world.kernel());
 
@@ -48,11 +48,6 @@ final class WaitsTest {
   void grantLeases() {
     world.done(world.kernel().lease().grant(Caller.LOCAL, 1, 600));
     world.done(world.kernel().lease().grant(Caller.LOCAL, 2, 600));
-  }
-
-  @AfterEach
-  void close() {
-    world.close();
   }
 
   @Test

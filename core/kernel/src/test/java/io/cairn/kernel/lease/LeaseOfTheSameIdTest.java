@@ -14,18 +14,14 @@ import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.LeaseService;
 import io.cairn.virtualtime.VirtualTime;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** A client reuses the ID of a lease that is about to expire. */
 final class LeaseOfTheSameIdTest {
+  @AutoClose
   private final TestMember member =
       TestMember.leader(new VirtualTime(), new CrashingEngine(), new MemoryEngines());
-
-  @AfterEach
-  void close() {
-    member.close();
-  }
 
   @Test
   void pendingExpiryDoesNotRevokeNextLeaseWithSameId() {

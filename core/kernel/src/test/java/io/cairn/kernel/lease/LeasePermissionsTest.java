@@ -19,17 +19,12 @@ import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.Reason;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Signed tokens hold a revision of access control; {@code ann@3} is such a token. */
 final class LeasePermissionsTest {
-  private final KernelWorld world = new KernelWorld(NamedCallers::guard);
-
-  @AfterEach
-  void close() {
-    world.close();
-  }
+  @AutoClose private final KernelWorld world = new KernelWorld(NamedCallers::guard);
 
   @Test
   void administratorsNeedNoNewTokenForLeasesWithKeys() {

@@ -6,18 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cairn.kernel.virtual.KernelWorld;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.LeaseService;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** The leader has not applied an entry that another member may have acknowledged. */
 final class RenewalAfterRevocationTest {
-  private final KernelWorld world = new KernelWorld();
+  @AutoClose private final KernelWorld world = new KernelWorld();
   private final LeaseService leases = world.kernel().lease();
-
-  @AfterEach
-  void close() {
-    world.close();
-  }
 
   @Test
   void renewalWaitsOnlyForTheRevocationOfItsOwnLease() {

@@ -19,17 +19,12 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Replays histories from a file with etcd's hashes, before and after compactions. */
 final class EtcdHashesTest {
-  private KernelWorld world = new KernelWorld();
-
-  @AfterEach
-  void close() {
-    world.close();
-  }
+  @AutoClose private KernelWorld world = new KernelWorld();
 
   @Test
   void hashesAreThoseOfEtcd() throws IOException {

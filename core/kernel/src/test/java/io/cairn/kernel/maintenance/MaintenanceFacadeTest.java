@@ -30,7 +30,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -38,7 +38,7 @@ final class MaintenanceFacadeTest {
   private static final Alarm NO_SPACE = new Alarm(KernelWorld.MEMBER, Alarm.Kind.NOSPACE);
   private static final Alarm ANY = new Alarm(0, Alarm.Kind.NONE);
 
-  private final KernelWorld world = new KernelWorld();
+  @AutoClose private final KernelWorld world = new KernelWorld();
   private final MaintenanceService maintenance = world.kernel().maintenance();
 
   @BeforeEach
@@ -50,11 +50,6 @@ final class MaintenanceFacadeTest {
                 .encode(),
             new PendingResult<>(Bytes.EMPTY));
     world.time.run();
-  }
-
-  @AfterEach
-  void close() {
-    world.close();
   }
 
   @Test

@@ -14,7 +14,7 @@ import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.virtualtime.Scrape;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,7 +27,9 @@ final class WindowComparisonTest {
   private static final int PASS_MINUTES = 11;
   private static final String VALUE = "v".repeat(800);
 
+  @AutoClose
   private final KernelCluster cluster = new KernelCluster(new CrashingEngine(), List.of());
+
   private final TestMember leader = cluster.leader;
   private final long secondId = cluster.add();
   private final long thirdId = cluster.add();
@@ -42,11 +44,6 @@ final class WindowComparisonTest {
       leader.put("k" + i, VALUE, 0);
     }
     pass(0);
-  }
-
-  @AfterEach
-  void close() {
-    cluster.close();
   }
 
   @Test

@@ -16,7 +16,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -25,13 +25,8 @@ final class CacheQueueTest {
   private static final int SEGMENT = 4096;
 
   private final VirtualTime time = new VirtualTime();
-  private final CacheQueue queue = new CacheQueue(SEGMENT, time);
+  @AutoClose private final CacheQueue queue = new CacheQueue(SEGMENT, time);
   private final TestSpareMemory heap = new TestSpareMemory(5);
-
-  @AfterEach
-  void close() {
-    queue.close();
-  }
 
   @ParameterizedTest(name = "-Dcairn.seed={0}")
   @MethodSource("io.cairn.conformancetests.Seeds#ofThisRun")

@@ -4,18 +4,13 @@ package io.cairn.kernel.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class CacheSlotsTest {
   private static final int SLOTS = 512;
 
-  private final CacheSlots slots = new CacheSlots(SLOTS);
-
-  @AfterEach
-  void close() {
-    slots.close();
-  }
+  @AutoClose private final CacheSlots slots = new CacheSlots(SLOTS);
 
   /** Otherwise a search could loop forever in a table that has free slots. */
   @Test

@@ -6,22 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cairn.spi.store.Bytes;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class CacheTablesTest {
   private static final int PER_SEGMENT = 1000;
 
   private final @Nullable CacheSegment[] segments = new CacheSegment[1500];
-  private final CacheTables tables = new CacheTables(this::segmentOf);
+  @AutoClose private final CacheTables tables = new CacheTables(this::segmentOf);
   private int records;
   private int visits;
   private int visitsMax;
-
-  @AfterEach
-  void close() {
-    tables.close();
-  }
 
   @Test
   void noChangeVisitsMoreThanAFewTablesWhileTheCacheGrowsTurnsOverAndShrinks() {

@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +25,8 @@ final class RecordCacheTest {
 
   private final VirtualTime time = new VirtualTime();
   private final TestSpareMemory spare = new TestSpareMemory(1);
+
+  @AutoClose
   private final RecordCache cache =
       new RecordCache(4 * MIB, spare, time, time.lane("background"), time);
 
@@ -36,11 +38,6 @@ final class RecordCacheTest {
   @BeforeEach
   void beginWithScarceMemory() {
     spare.limitBytes = RecordCache.AMPLE_FACTOR * 4 * MIB - 1;
-  }
-
-  @AfterEach
-  void close() {
-    cache.close();
   }
 
   @ParameterizedTest

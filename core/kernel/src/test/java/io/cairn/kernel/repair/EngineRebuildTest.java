@@ -22,24 +22,19 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class EngineRebuildTest {
   @TempDir Path data;
-  private final KernelWorld world = new KernelWorld();
+  @AutoClose private final KernelWorld world = new KernelWorld();
 
   @BeforeEach
   void createDirectory() throws IOException {
     Files.createDirectories(data.resolve("member/engine-2"));
     Files.writeString(data.resolve("member/CURRENT"), "engine-2\n");
-  }
-
-  @AfterEach
-  void stop() {
-    world.close();
   }
 
   @Test

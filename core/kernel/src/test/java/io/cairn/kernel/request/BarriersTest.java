@@ -20,13 +20,13 @@ import io.cairn.spi.store.PutRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Tests requests that arrive on another thread while an entry is being applied. */
 final class BarriersTest {
   private final KernelWorld.Guard guard = NamedCallers.guard();
-  private final KernelWorld world = new KernelWorld(() -> guard);
+  @AutoClose private final KernelWorld world = new KernelWorld(() -> guard);
 
   // Like the read index of a single member, this one does not include the entry being applied.
   private final ReadBarrier barrier =
@@ -34,11 +34,6 @@ final class BarriersTest {
           new InlineConsensus(KernelWorld.MEMBER, List.of()),
           world.kernel().published(),
           world.kernel().memberStatus());
-
-  @AfterEach
-  void close() {
-    world.close();
-  }
 
   @Test
   void readThatFollowsTheEndOfALeaseIncludesTheDeletionOfItsKeys() {

@@ -9,7 +9,7 @@ import io.cairn.kernel.virtual.LocalNetwork;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.store.Reason.TimedOut.Cause;
 import io.cairn.virtualtime.VirtualTime;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -24,14 +24,9 @@ final class TimeoutClassifierTest {
       new MemberStatus(KernelOptions.defaults(1, KernelWorld.MEMBER), false);
   private final LocalNetwork.Endpoint network =
       new LocalNetwork().join(KernelWorld.MEMBER, "http://127.0.0.1:2380");
-  private final KernelWorld world = new KernelWorld();
+  @AutoClose private final KernelWorld world = new KernelWorld();
   private final TimeoutClassifier timeoutClassifier =
       new TimeoutClassifier(memberStatus, world.consensus(), network, time, TIMEOUT_MILLIS);
-
-  @AfterEach
-  void close() {
-    world.close();
-  }
 
   @Test
   void timeoutWithoutLeaderHasNoCause() {

@@ -19,7 +19,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.function.ToIntFunction;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +34,7 @@ final class InstallCrashTest {
 
   @TempDir Path data;
 
+  @AutoClose
   private final TestMember leader =
       TestMember.leader(new VirtualTime(), new CrashingEngine(), new MemoryEngines());
 
@@ -88,11 +89,6 @@ final class InstallCrashTest {
       home.restore(kept);
       life = open();
     }
-  }
-
-  @AfterEach
-  void closeLeader() {
-    leader.close();
   }
 
   @ParameterizedTest(name = "-Dcairn.seed={0}")

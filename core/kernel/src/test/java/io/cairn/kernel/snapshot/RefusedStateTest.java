@@ -15,20 +15,15 @@ import io.cairn.spi.store.WireCursor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Tests failed snapshot transfers: what the receiver refuses, and what it keeps. */
 final class RefusedStateTest {
-  private final TransferPair pair = new TransferPair();
+  @AutoClose private final TransferPair pair = new TransferPair();
   private final TestMember leader = pair.leader;
   private final TestMember follower = pair.follower;
   private final MemoryEngines engines = pair.engines;
-
-  @AfterEach
-  void closeMembers() {
-    pair.close();
-  }
 
   @Test
   void damagedPartIsRefusedAndTheTransferGoesOn() {

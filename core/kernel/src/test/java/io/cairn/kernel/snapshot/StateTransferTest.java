@@ -14,22 +14,17 @@ import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
 import java.util.List;
 import java.util.Objects;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests snapshot transfers while both members continue to work. */
 final class StateTransferTest {
-  private final TransferPair pair = new TransferPair();
+  @AutoClose private final TransferPair pair = new TransferPair();
   private final TestMember leader = pair.leader;
   private final TestMember follower = pair.follower;
   private final MemoryEngines engines = pair.engines;
-
-  @AfterEach
-  void closeMembers() {
-    pair.close();
-  }
 
   @ParameterizedTest(name = "-Dcairn.seed={0}")
   @MethodSource("io.cairn.conformancetests.Seeds#ofThisRun")

@@ -10,20 +10,15 @@ import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.CompactRequest;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.StoreException;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class RevisionPinsTest {
   private static final int HELD_BYTES_MAX = 10_000;
 
-  private final KernelWorld world = new KernelWorld();
+  @AutoClose private final KernelWorld world = new KernelWorld();
   private final RevisionPins pins =
       new RevisionPins(world.kernel().published(), world.time, HELD_BYTES_MAX);
-
-  @AfterEach
-  void close() {
-    world.close();
-  }
 
   @Test
   void compactionFreesUpToTheOldestPin() {

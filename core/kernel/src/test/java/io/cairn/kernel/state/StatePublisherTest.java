@@ -7,20 +7,15 @@ import io.cairn.kernel.virtual.KernelWorld;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class StatePublisherTest {
   private static final int WAITERS = 2000;
 
-  private final KernelWorld world = new KernelWorld();
+  @AutoClose private final KernelWorld world = new KernelWorld();
   private final State state = world.kernel().published().state();
   private final StatePublisher publisher = new StatePublisher(state);
-
-  @AfterEach
-  void close() {
-    world.close();
-  }
 
   @Test
   void endedWaiterIsDroppedWithNoticeAndOthersGetTheState() {
