@@ -126,7 +126,11 @@ public final class LogPipeline {
     return inFlight == 0;
   }
 
-  /** Runs the final task, which has no result. No work is accepted afterwards. */
+  /**
+   * Runs the final task, which has no result. No work is accepted afterwards. The raft lane has
+   * stopped by then, so the lane of the snapshots may call this.
+   */
+  @OnLane("any")
   @ActsAs("log")
   public void finish(Runnable last) {
     if (inline) {
