@@ -51,6 +51,9 @@ public final class IncarnationGuard {
    */
   private static final int PAUSE_FACTOR = 4;
 
+  /** Under load, each tick brings new acknowledgements. They are written only this often. */
+  private static final int ACKNOWLEDGEMENT_TICKS = 10;
+
   private record Proposed(long term, long tick) {}
 
   private final RaftCore core;
@@ -75,6 +78,8 @@ public final class IncarnationGuard {
 
   /** The tick until which writes of the peer records are paused. */
   private long pausedUntil;
+
+  private long savedAt;
 
   /** The members that refuse connections from this member. */
   private final TreeSet<Long> refusing = new TreeSet<>();
@@ -126,9 +131,8 @@ public final class IncarnationGuard {
   }
 
   /**
-   * Schedules a write of the peer records if they have changed. Under load, they change with every
-   * heartbeat. Only one write runs at a time. A slow write is followed by a pause, so that the log
-   * gets priority on the disk.
+   * Schedules a write of the peer records if they have changed. Only one write runs at a time. A
+   * slow write is followed by a pause, so that the log gets priority on the disk.
    */
   private void save() {
     if (isSaving.get()) {
@@ -139,7 +143,8 @@ public final class IncarnationGuard {
       pausedUntil = ticks + (long) PAUSE_FACTOR * slowTicks;
       slowTicks = 0;
     }
-    if (ticks >= pausedUntil && records.hasChanged()) {
+    if (ticks >= pausedUntil && records.hasChanged(ticks - savedAt >= ACKNOWLEDGEMENT_TICKS)) {
+      savedAt = ticks;
       isSaving.set(true);
       lane.get()
           .execute(() -> {

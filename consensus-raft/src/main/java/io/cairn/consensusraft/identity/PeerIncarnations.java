@@ -113,6 +113,9 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
 
   private boolean changed;
 
+  /** Whether an acknowledged index has risen since the last write. */
+  private boolean advanced;
+
   // The lock that is held while the file is written. It must be acquired before this object's lock.
   private final Object writing = new Object();
 
@@ -401,13 +404,13 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
     Long boot = heard.get(member);
     if (known != null && boot != null && known.acknowledged < index) {
       seen.put(member, new Seen(known.incarnation, known.boot, known.run, index, boot));
-      changed = true;
+      advanced = true;
     }
   }
 
-  /** Whether there is anything to {@link #save}. */
-  synchronized boolean hasChanged() {
-    return changed;
+  /** Whether there is anything to {@link #save}. Acknowledgements count only if asked for. */
+  synchronized boolean hasChanged(boolean withAcknowledgements) {
+    return changed || (withAcknowledgements && advanced);
   }
 
   /** Writes the changes made since the last call. Call this method on a lane that may block. */
@@ -437,10 +440,11 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   private void writeChanges() throws IOException {
     PeerIncarnationsFile.Content content;
     synchronized (this) {
-      if (!changed) {
+      if (!hasChanged(true)) {
         return;
       }
       changed = false;
+      advanced = false;
       content =
           new PeerIncarnationsFile.Content(
               new TreeMap<>(seen), new TreeMap<>(runs), committed, terms, refusers);

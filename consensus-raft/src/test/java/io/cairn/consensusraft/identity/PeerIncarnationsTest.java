@@ -52,6 +52,21 @@ final class PeerIncarnationsTest {
   }
 
   @Test
+  void acknowledgementCountsAtOnceButIsNoReasonToWriteAtOnce() throws IOException {
+    PeerIncarnations records = open();
+    assertThat(records.admits(new Sender(2, 22, 5, 0))).isTrue();
+    records.save();
+
+    records.acknowledged(2, 100);
+
+    assertThat(records.hasChanged(false)).isFalse();
+    assertThat(records.hasChanged(true)).isTrue();
+    assertThat(records.find(2)).map(PeerIncarnations.Seen::acknowledged).hasValue(100L);
+    records.save();
+    assertThat(open().find(2)).map(PeerIncarnations.Seen::acknowledged).hasValue(100L);
+  }
+
+  @Test
   void latestUnknownMemberIsKeptWhateverItsId() throws IOException {
     PeerIncarnations records = open();
     for (long id = 1_000; id > 100; id--) {
