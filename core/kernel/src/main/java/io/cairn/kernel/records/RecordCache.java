@@ -18,9 +18,10 @@ import org.jspecify.annotations.Nullable;
  * Caches records by revision, in two queues.
  *
  * <p>The <em>borrowed</em> queue lies in memory that the machine can spare. While that memory is
- * ample, it takes the current value of each key that leaves the recent log or is read, and keeps it
- * until shortly after the key has changed. Any other record must earn its place by {@link
- * RepeatedReads}. Only such a record displaces others, so values that do not fit cause no turnover.
+ * ample, it takes the current value of each key that is read, or is small and leaves the recent
+ * log. It keeps it until shortly after the key has changed. Any other record must earn its place by
+ * {@link RepeatedReads}. Only such a record displaces others, so values that do not fit cause no
+ * turnover.
  *
  * <p>The <em>own</em> queue has a fixed size, and takes the rest.
  *
@@ -130,7 +131,8 @@ public final class RecordCache implements AutoCloseable {
     }
     RecentCursor cursor = before.from(before.firstRevision());
     while (cursor != null && cursor.next() && cursor.main() < after.firstRevision()) {
-      if (!cursor.isTombstone()) {
+      // New memory for a large record costs more than one read from the engine, so it awaits that.
+      if (!cursor.isTombstone() && !isLarge(cursor.stored())) {
         written(cursor.main(), cursor.sub(), cursor.stored());
       }
     }
@@ -223,9 +225,13 @@ public final class RecordCache implements AutoCloseable {
 
   /** A larger record would leave this queue too soon to repay its copy. */
   private void insertOwn(long main, int sub, Bytes record, boolean mayEvict) {
-    if (CacheSegment.sizeOf(record) <= segmentBytes / 4) {
+    if (!isLarge(record)) {
       var _ = own.insert(main, sub, record, ownBytesMax, mayEvict, Demand.NONE);
     }
+  }
+
+  private boolean isLarge(Bytes record) {
+    return CacheSegment.sizeOf(record) > segmentBytes / 4;
   }
 
   private boolean isRepeated(long main, int sub, Bytes record, long limitBytes) {

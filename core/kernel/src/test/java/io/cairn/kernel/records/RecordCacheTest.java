@@ -42,19 +42,33 @@ final class RecordCacheTest {
 
   @ParameterizedTest
   @ValueSource(ints = {3000, 400_000, 3_000_000})
-  void currentValuesStayWithoutReadersAndHistoryDoesNot(int length) {
+  void currentValuesStayWithoutFurtherReadersAndHistoryDoesNot(int length) {
     spare.limitBytes = 1 << 30;
     int keys = 48_000_000 / length;
     SplittableRandom random = new SplittableRandom(1);
 
     for (int i = 0; i < 4 * keys; i++) {
-      put(i < keys ? i : random.nextInt(keys), length);
+      int key = i < keys ? i : random.nextInt(keys);
+      put(key, length);
+      if (length > MIB / 4) {
+        cache.read(
+            log.published().lastRevision(), 0, Bytes.of(new byte[length]), false, () -> true);
+      }
     }
     time.passMillis(3 * RecordCache.IDLE_NANOS / 1_000_000);
 
     assertThat(current.values()).allMatch(this::isInMemory);
     assertThat(cache.borrowedBytes()).isLessThan(64_000_000);
     assertThat(cache.ownBytes()).isZero();
+  }
+
+  @Test
+  void largeValuesThatNobodyReadsTakeNoMemory() {
+    spare.limitBytes = 1 << 30;
+
+    IntStream.range(0, 100).forEach(key -> put(key, 400_000));
+
+    assertThat(cache.borrowedBytes() + cache.ownBytes()).isZero();
   }
 
   @Test
