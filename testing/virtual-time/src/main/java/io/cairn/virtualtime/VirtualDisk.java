@@ -373,12 +373,17 @@ public final class VirtualDisk extends FileTree<FileContent> {
     beginSync(directory);
     for (Iterator<NameChange> i = nameChanges.iterator(); i.hasNext(); ) {
       NameChange change = i.next();
-      String name = change.name();
-      if (name.substring(0, name.lastIndexOf('/') + 1).equals(prefixOf(directory))) {
+      if (isEntryOf(prefixOf(directory), change.name())) {
         change.apply(durableNames);
         i.remove();
       }
     }
+  }
+
+  /** The removal of a subdirectory is an entry too, and takes all that was below it along. */
+  private boolean isEntryOf(String prefix, String name) {
+    int slash = name.indexOf('/', prefix.length());
+    return name.startsWith(prefix) && (slash < 0 || !exists(name.substring(0, slash)));
   }
 
   @Override

@@ -18,4 +18,16 @@ final class VirtualDiskTest {
     assertThat(disk.list("")).containsExactly("below", "log");
     assertThat(disk.afterPowerCut().paths()).containsExactly("log");
   }
+
+  @Test
+  void removedDirectoryStaysRemovedAfterASyncOfItsParent() throws IOException {
+    VirtualDisk disk = new VirtualDisk();
+    disk.replace("below/log", new byte[1]);
+    disk.remove("below/log");
+    disk.remove("below");
+
+    disk.syncDirectory("");
+
+    assertThat(disk.afterPowerCut().paths()).isEmpty();
+  }
 }
