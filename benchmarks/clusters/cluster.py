@@ -72,8 +72,10 @@ def make_certificates(directory: str, key: str) -> None:
 class Cluster:
     """One member for each of `programs`, on the network with the number `net`."""
 
-    def __init__(self, programs: list[str], net: int, directory: str, logs: str, postgres: bool, all_io: bool) -> None:
+    def __init__(self, programs: list[str], net: int, directory: str, logs: str, postgres: bool, all_io: bool,
+                 offloads: bool = False) -> None:
         self.programs, self.net, self.directory, self.logs, self.all_io = programs, net, directory, logs, all_io
+        self.offloads = offloads  # Whether the devices take large segments, as network cards do.
         self.members, self.bridge = range(len(programs)), f"br{net}"
         self.hosts: list[subprocess.Popen[bytes]] = []
         self.processes: dict[int, subprocess.Popen[bytes]] = {}
@@ -99,8 +101,8 @@ class Cluster:
             self.start(m)
 
     def connect(self, host: int, device: str) -> None:
-        """Gives the host its address, packets of 1500 bytes at most, and Linux's usual congestion control."""
-        self.on(host, "ip -b -", f"link set lo up\nlink set {device} up gso_max_segs 1\n"
+        """Gives the host its address, and Linux's usual congestion control. Faults need packets of 1500 bytes at most."""
+        self.on(host, "ip -b -", f"link set lo up\nlink set {device} up {'' if self.offloads else 'gso_max_segs 1'}\n"
                 f"addr add {self.ip(host)}/24 dev {device} noprefixroute\nroute add 10.25.{self.net}.0/24 dev {device} congctl cubic")
 
     def pg_ctl(self, *arguments: str) -> None:

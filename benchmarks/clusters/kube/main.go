@@ -10,6 +10,7 @@ package main
 import (
 	"flag"
 	"math"
+	"runtime/debug"
 	"time"
 
 	"clusters/rig"
@@ -58,6 +59,7 @@ func searchCapacity(l *load, warmUp time.Duration) map[string]float64 {
 
 func main() {
 	flag.Parse()
+	debug.SetGCPercent(400) // The load shares the processors with the members.
 	l, warmUp := createLoad(), time.Duration(*warm)*time.Second
 	if *capacity {
 		rig.Report(searchCapacity(l, warmUp))
