@@ -186,7 +186,7 @@ class Cluster:
     def must(self, m: int, method: str, body: dict[str, Any], seconds: float = 60) -> Any:
         """Repeats a request until it succeeds."""
         limit = time.monotonic() + 120
-        while not (response := self.ask(m, method, body, seconds)):
+        while (response := self.ask(m, method, body, seconds)) is None:
             if self.processes[m].poll() is not None or time.monotonic() > limit:
                 raise RuntimeError(f"member {m} of {self.programs[m]} does not serve {method}; --logs keeps its log")
             time.sleep(0.1)
