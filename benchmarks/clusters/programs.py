@@ -170,7 +170,8 @@ class LuaGateway:
         c.hosts.append(c.spawn("lua", *self.command, "watch", self.file))
 
     def change(self, step: int) -> None:
-        for name in ("shared", f"step-{step}"):
+        # Only the second update of a key compares a revision from after the last procedure.
+        for name in ("shared", f"step-{step}", "shared"):
             output(*self.command, "patch", f"/routes/{name}", str(step))
 
     def belief(self) -> Facts:
