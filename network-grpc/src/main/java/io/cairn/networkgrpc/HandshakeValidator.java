@@ -21,7 +21,8 @@ record HandshakeValidator(PeerIdentity self, PeerTable table, Callbacks callback
                + " and that both members were first started with the same --initial-cluster and"
                + " --initial-cluster-token. If one has begun an empty store by mistake, stop it,"
                + " empty its data directory, and start it with --initial-cluster-state=existing and"
-               + " the other's members in --initial-cluster")
+               + " the other's members in --initial-cluster. If one was restored from a backup,"
+               + " stop all members of the former cluster")
               .formatted(
                   handshake.from(), handshake.clusterId(), self.memberId(), self.clusterId()));
     }

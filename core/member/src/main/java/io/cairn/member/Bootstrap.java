@@ -269,7 +269,8 @@ public final class Bootstrap {
                 + " the given URLs"
                 + (contacts().isEmpty()
                     ? "; set --initial-cluster to the value that 'etcdctl member add' has printed"
-                    : ""),
+                    : "; start this member again when another has logged 'now serving peer"
+                        + " traffic'"),
             contacts().stream()
                 .map(url ->
                     "could not get cluster response from %s: %s"

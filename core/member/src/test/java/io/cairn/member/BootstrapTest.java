@@ -261,7 +261,8 @@ final class BootstrapTest {
     assertThatThrownBy(() -> decide("c", joining(abc())))
         .hasMessage(
             "cannot fetch cluster info from peer urls: could not retrieve cluster information from"
-                + " the given URLs")
+                + " the given URLs; start this member again when another has logged 'now serving"
+                + " peer traffic'")
         .asInstanceOf(type(StartRefusal.class))
         .extracting(StartRefusal::hints, list(String.class))
         .satisfiesExactly(
