@@ -168,7 +168,8 @@ final class AccessDifferentialIT {
     for (FieldDescriptor field : answer.getDescriptorForType().getFields()) {
       if (field.getName().equals("header")) {
         ResponseHeader header = (ResponseHeader) answer.getField(field);
-        comparable.setField(field, header.toBuilder().clearClusterId().clearMemberId().build());
+        comparable.setField(
+            field, header.toBuilder().clearClusterId().clearMemberId().clearLeaderId().build());
       } else if (field.getName().equals("TTL") || field.getName().equals("members")) {
         comparable.clearField(field);
       }

@@ -73,7 +73,7 @@ final class ConformanceResultsIT {
       if (kit != null) {
         assertThat(PAGE.resolveSibling(row.get(2).replaceAll(".*]\\(|\\).*", "")))
             .content()
-            .containsPattern("(extends|new) " + kit + "\\w*(Conformance|Examination)")
+            .containsPattern("(extends|new) " + kit + "\\w*(Conformance|Examination|Kit)")
             .doesNotContain("@Disabled");
       }
     }

@@ -74,7 +74,8 @@ final class EtcdDifferentialIT {
         var field = response.getDescriptorForType().findFieldByName("header");
         var header = (ResponseHeader) response.getField(field);
         history.revision(header.getRevision());
-        ResponseHeader anonymous = header.toBuilder().clearClusterId().clearMemberId().build();
+        ResponseHeader anonymous =
+            header.toBuilder().clearClusterId().clearMemberId().clearLeaderId().build();
         text = TextFormat.printer().printToString(response.toBuilder().setField(field, anonymous));
       } catch (StatusRuntimeException e) {
         text = e.getStatus().getCode() + " " + e.getStatus().getDescription();

@@ -95,7 +95,7 @@ record Doors(String clientPort, String peerPort, Path root, Path shop, Path memb
       Stream.of(
               "{'ask':'Top','seconds':60,'order':'REQUESTS','limit':5}",
               "{'ask':'Usage','range':{'key':'KEY','end':''},'depth':1,'limit':5}",
-              "{'ask':'Undo','prefix':'KEY','only':'','except':'','namespace':'','deleted':'2','run':''}",
+              "{'ask':'Undo','prefix':'KEY','only':'','except':'','namespace':'','deleted':'2','run':'','reverses':''}",
               "{'ask':'History','range':{'key':'KEY','end':''},'limit':5}")
           .map(question -> question.replace('\'', '"').replace("KEY", KEY))
           .toList();
