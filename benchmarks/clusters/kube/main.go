@@ -23,8 +23,8 @@ const (
 	rateMin          = 50
 )
 
-// A search begins with these rates, and reports their costs. The higher one warms the members up sooner.
-var firstRates = []float64{1000, 300}
+// A search begins with these rates, and reports their costs. An overload would leave work for the next one, so they rise.
+var firstRates = []float64{300, 1000}
 
 var (
 	podCount = flag.Int("pods", 10000, "pods; the other kinds grow with them")
