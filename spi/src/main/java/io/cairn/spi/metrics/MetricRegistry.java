@@ -32,6 +32,9 @@ public final class MetricRegistry {
   private final BiConsumer<MetricSource, String> dropped;
   private final UnaryOperator<MetricSource> confine;
 
+  /** Cairn's own sources, as they were when all of them passed the check. */
+  private volatile List<Entry> passed = List.of();
+
   /** Creates a registry that does not report the metrics that it drops. */
   public MetricRegistry() {
     this((source, why) -> {});
@@ -93,7 +96,7 @@ public final class MetricRegistry {
       Entry entry = new Entry(source, wrapper, called, prefix, ConcurrentHashMap.newKeySet());
       if (!isOwn) {
         // A part may fail before it has started. A failure that lasts is reported by collect.
-        collect(entry, new NoSink(), new HashMap<>(), (same, failure) -> {});
+        collect(entry, checked(entry, new NoSink(), new HashMap<>()), (same, failure) -> {});
       }
       entries.add(entry);
     }
@@ -106,18 +109,30 @@ public final class MetricRegistry {
    *     wrapped in an exception. The values that the source had already reported are kept.
    */
   public void collect(MetricSink sink, BiConsumer<MetricSource, RuntimeException> failed) {
+    List<Entry> first = List.copyOf(own);
+    List<Entry> others = List.copyOf(foreign);
+    // The check costs a quarter of a scrape, and Cairn's own names and labels are fixed.
+    if (others.isEmpty() && first.equals(passed)) {
+      first.forEach(entry -> collect(entry, sink, failed));
+      return;
+    }
     Map<String, CheckedSink.Family> families = new HashMap<>();
-    own.forEach(entry -> collect(entry, sink, families, failed));
-    foreign.forEach(entry -> collect(entry, sink, families, failed));
+    first.forEach(entry -> collect(entry, checked(entry, sink, families), failed));
+    others.forEach(entry -> collect(entry, checked(entry, sink, families), failed));
+    if (first.stream().allMatch(entry -> entry.reported().isEmpty())) {
+      passed = first;
+    }
   }
 
-  private void collect(
-      Entry entry,
-      MetricSink sink,
-      Map<String, CheckedSink.Family> families,
-      BiConsumer<MetricSource, RuntimeException> failed) {
+  private MetricSink checked(
+      Entry entry, MetricSink sink, Map<String, CheckedSink.Family> families) {
+    return new CheckedSink(sink, families, why -> report(entry, why));
+  }
+
+  private static void collect(
+      Entry entry, MetricSink sink, BiConsumer<MetricSource, RuntimeException> failed) {
     try {
-      entry.called().collect(new CheckedSink(sink, families, why -> report(entry, why)));
+      entry.called().collect(sink);
     } catch (RuntimeException e) {
       failed.accept(entry.source(), e);
     } catch (Error e) {

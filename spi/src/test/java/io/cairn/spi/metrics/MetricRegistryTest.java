@@ -78,6 +78,19 @@ final class MetricRegistryTest {
   }
 
   @Test
+  void sourceThatIsAddedAfterAScrapeIsChecked() {
+    MetricRegistry registry = new MetricRegistry();
+    List<String> lines = new ArrayList<>();
+    registry.add((MetricSource) sink -> sink.gauge("taken", "").add(1));
+    registry.collect(new Lines(new ArrayList<>()), (source, failure) -> lines.add("failed"));
+
+    registry.add((MetricSource) sink -> sink.gauge("taken", "").add(2));
+    registry.collect(new Lines(lines), (source, failure) -> lines.add("failed"));
+
+    assertThat(lines).containsExactly("taken[] 1.0");
+  }
+
+  @Test
   void pluginIsCheckedWhenItIsRegisteredAndItsReportsAreBounded() {
     List<String> reports = new ArrayList<>();
     MetricRegistry registry = new MetricRegistry((source, why) -> reports.add(why));
