@@ -92,5 +92,10 @@
       <artifactId>grpc-inprocess</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-lane-check</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -78,5 +78,10 @@
       <artifactId>cairn-conformance-tests</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-lane-check</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

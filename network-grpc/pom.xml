@@ -77,5 +77,10 @@
       <artifactId>grpc-netty</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-lane-check</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

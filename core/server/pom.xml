@@ -199,6 +199,11 @@
       <artifactId>cairn-virtual-time</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-lane-check</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

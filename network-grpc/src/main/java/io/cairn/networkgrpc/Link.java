@@ -103,10 +103,11 @@ final class Link {
   }
 
   /**
-   * Queues a frame, or drops it. Any thread may call this.
+   * Queues a frame, or drops it.
    *
    * @return whether it was queued
    */
+  @OnLane("any")
   boolean offer(Frame frame) {
     return switch (outbox.add(frame)) {
       case QUEUED -> true;
@@ -123,6 +124,7 @@ final class Link {
   }
 
   /** The number of dropped messages. */
+  @OnLane("any")
   long dropped() {
     return outbox.dropped();
   }

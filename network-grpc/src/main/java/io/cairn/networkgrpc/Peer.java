@@ -84,22 +84,24 @@ final class Peer {
     }
   }
 
+  @OnLane("any")
   long id() {
     return id;
   }
 
-  /** Returns the traffic counters for this peer. Any thread may call this. */
+  /** Returns the traffic counters for this peer. */
+  @OnLane("any")
   PeerMetrics metrics() {
     return metrics;
   }
 
-  /**
-   * Returns how many outgoing messages for this peer have been dropped. Any thread may call this.
-   */
+  /** Returns how many outgoing messages for this peer have been dropped. */
+  @OnLane("any")
   long dropped() {
     return links.values().stream().mapToLong(Link::dropped).sum();
   }
 
+  @OnLane("any")
   private Link link(Channel channel) {
     return Objects.requireNonNull(links.get(channel));
   }
@@ -117,27 +119,28 @@ final class Peer {
     return pendingRequests;
   }
 
-  /**
-   * Queues a message for sending, or drops it if the link cannot accept it. Any thread may call
-   * this.
-   */
+  /** Queues a message for sending, or drops it if the link cannot accept it. */
+  @OnLane("any")
   void send(Channel channel, Bytes message) {
     var _ = link(channel).offer(Frame.message(message));
   }
 
-  /** Sends a request. Any thread may call this. */
+  /** Sends a request. */
+  @OnLane("any")
   void request(Bytes request, long timeoutNanos, CompletableFuture<Bytes> response) {
     environment
         .loop()
         .execute(() -> pendingRequests.ask(link(Channel.KERNEL), request, timeoutNanos, response));
   }
 
-  /** How long there has been no connection; 0 if there is one. Any thread may call this. */
+  /** How long there has been no connection; 0 if there is one. */
+  @OnLane("any")
   long disconnectedNanos() {
     return connectedSince == null ? environment.time().nanos() - disconnectedSince : 0;
   }
 
-  /** How long the connection has been up. Any thread may call this. */
+  /** How long the connection has been up. */
+  @OnLane("any")
   long connectedNanos() {
     Long since = connectedSince;
     return since == null ? PeerNetwork.DISCONNECTED : environment.time().nanos() - since;

@@ -171,6 +171,7 @@ public class BridgedCall extends ServerCall<Bytes, Reply> implements CallDeadlin
   }
 
   @Override
+  @OnLane("any")
   public final Attributes getAttributes() {
     return attributes;
   }

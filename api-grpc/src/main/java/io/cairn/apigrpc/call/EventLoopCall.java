@@ -428,17 +428,20 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   }
 
   @Override
+  @OnLane("any")
   public final AnswerRoom room() {
     return account();
   }
 
   /** Whether memory is reserved for the response. */
+  @OnLane("any")
   public final boolean hasReservation() {
     ResponseMemoryLimiter.Account opened = account;
     return opened != null && !opened.isEmpty();
   }
 
   /** Returns the response's memory reservation, opening the reservation on first use. */
+  @OnLane("any")
   public final synchronized ResponseMemoryLimiter.Account account() {
     ResponseMemoryLimiter.Account opened = account;
     if (opened == null) {
@@ -452,31 +455,37 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   }
 
   @Override
+  @OnLane("any")
   public final String remoteAddress() {
     return RequestMetadata.remoteAddress(call.getAttributes());
   }
 
   @Override
+  @OnLane("any")
   public final MemoryAccount memory() {
     return memory;
   }
 
   @Override
+  @OnLane("any")
   public final Executor executor() {
     return loop;
   }
 
   @Override
+  @OnLane("any")
   public final boolean ended() {
     return endActions.get() == ENDED;
   }
 
   @Override
+  @OnLane("any")
   public final boolean isAbandoned() {
     return ended() || (abandoned != null && abandoned.getAsBoolean());
   }
 
   @Override
+  @OnLane("any")
   public final void onEnd(Runnable action) {
     while (true) {
       EndAction before = endActions.get();

@@ -166,6 +166,7 @@ public final class GrpcStream extends ServerCall<Bytes, Reply>
   }
 
   @Override
+  @OnLane("any")
   public Attributes getAttributes() {
     return attributes;
   }

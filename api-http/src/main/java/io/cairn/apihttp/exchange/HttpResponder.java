@@ -195,7 +195,8 @@ public final class HttpResponder implements ResponseClient {
     }
   }
 
-  /** Runs {@code action} on the event loop later. Any thread may call this. */
+  /** Runs {@code action} on the event loop later. */
+  @OnLane("any")
   public void execute(Runnable action) {
     try {
       channel.eventLoop().execute(() -> guard(action));
@@ -209,6 +210,7 @@ public final class HttpResponder implements ResponseClient {
    * Runs {@code action} on the event loop after a delay, unless the returned future is cancelled
    * first.
    */
+  @OnLane("any")
   public Future<?> schedule(Runnable action, long delayNanos) {
     return channel.eventLoop().schedule(() -> guard(action), delayNanos, TimeUnit.NANOSECONDS);
   }
@@ -217,6 +219,7 @@ public final class HttpResponder implements ResponseClient {
    * Runs {@code respond} on the event loop when {@code result} completes. If {@code result} fails,
    * sends the error instead.
    */
+  @OnLane("any")
   public <T extends @Nullable Object> void when(CompletionStage<T> result, Consumer<T> respond) {
     var _ =
         result.whenComplete((value, failure) ->

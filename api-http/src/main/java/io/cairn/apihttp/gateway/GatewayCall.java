@@ -323,6 +323,7 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
   }
 
   @Override
+  @OnLane("any")
   public Attributes getAttributes() {
     return attributes;
   }

@@ -34,10 +34,12 @@ public final class LaneCheck
    * checked.
    */
   public static Runnable on(String lane, Runnable task) {
-
+    // The peer network's lane is the event loop of its connections.
+    Role outer =
+        lane.equals("peer-network") ? new Role("event loop of the connection", null) : null;
     return () -> {
       Role before = ROLE.get();
-      ROLE.set(lane.equals("caller") ? null : new Role(lane, null));
+      ROLE.set(lane.equals("caller") ? null : new Role(lane, outer));
       try {
         task.run();
       } finally {
