@@ -150,7 +150,11 @@ public final class Contender {
           return lock;
         } catch (CairnException e) {
           boolean hasLostLease = e.reason() instanceof Reason.LeaseNotFound;
-          if (!(e.isRetryable() || hasLostLease) || deadlineNanos - System.nanoTime() <= 0) {
+          boolean isLate = deadlineNanos - System.nanoTime() <= 0;
+          if (hasLostLease && isLate) {
+            return Optional.empty(); // There is no time to queue again.
+          }
+          if (!(e.isRetryable() || hasLostLease) || isLate) {
             throw e;
           }
           if (hasLostLease && lease != null) {

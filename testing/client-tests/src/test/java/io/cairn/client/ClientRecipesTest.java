@@ -4,6 +4,7 @@ package io.cairn.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cairn.client.Contender.Vacancy;
 import io.cairn.client.recipes.Barrier;
 import io.cairn.client.recipes.Counter;
 import io.cairn.client.recipes.LeaderTask;
@@ -11,6 +12,7 @@ import io.cairn.client.recipes.WorkQueue;
 import io.cairn.junit.CairnStore;
 import io.cairn.junit.TestStore;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -87,6 +89,18 @@ final class ClientRecipesTest extends RecipesContract {
 
     assertThat(job.join().value()).isEqualTo("a");
     assertThat(store.seen().toString()).contains("revoke lease");
+  }
+
+  @Test
+  void waiterThatLosesItsLeaseAtItsTimeoutGetsNothing(TestStore store, CairnClient cairn) {
+    Contender waiter =
+        cairn
+            .contender("s")
+            .whenQueued(() -> store.expire(cairn))
+            .claiming(id -> Optional.of(new Vacancy(Keys.key(id), Keys.key("k").isAbsent())));
+
+    assertThat(waiter.tryAcquire(Duration.ZERO)).isEmpty();
+    assertThat(store.getAll("")).isEmpty();
   }
 
   @Test

@@ -2,7 +2,6 @@
 package io.cairn.client;
 
 import io.cairn.junit.TestStore;
-import io.cairn.spi.store.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -106,7 +105,7 @@ final class FaultyHistory implements AutoCloseable {
         step.run();
         actor.steps().incrementAndGet();
       } catch (CairnException e) {
-        if (!(e.isRetryable() || e.reason() instanceof Reason.LeaseNotFound || isOver)) {
+        if (!(e.isRetryable() || isOver)) {
           failures.add(e);
           return;
         }
