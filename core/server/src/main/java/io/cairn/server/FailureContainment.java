@@ -76,14 +76,13 @@ public final class FailureContainment {
             .thenAccept(failure -> THREADS.execute(() -> callback.accept(failure)));
   }
 
-  /** Stops a server, but does not wait for one that has failed or fails meanwhile. */
+  /** Stops a server. If it has failed or fails meanwhile, this waits only until it is silent. */
   public void stop(Server server) {
-    if (!failed.isDone()) {
-      CompletableFuture<Void> stopped = CompletableFuture.runAsync(server::stop, THREADS);
-      awaitUnlessFailed(stopped);
-      if (stopped.isCompletedExceptionally()) {
-        throw new IllegalStateException("the server failed to stop", stopped.exceptionNow());
-      }
+    CompletableFuture<?> stopped =
+        failed.isDone() ? disconnected : CompletableFuture.runAsync(server::stop, THREADS);
+    awaitUnlessFailed(stopped);
+    if (stopped.isCompletedExceptionally()) {
+      throw new IllegalStateException("the server failed to stop", stopped.exceptionNow());
     }
   }
 

@@ -176,7 +176,7 @@ public final class Server {
 
   /**
    * Stops all work after a fatal error, from any thread. {@link #stop} then only disconnects the
-   * member.
+   * member, and awaits the tasks in progress.
    */
   void freeze() {
     started.abandonState();
@@ -243,7 +243,8 @@ public final class Server {
         own.warnings().forEach(log::warn);
       }
     }
-    started.add("lanes and engine", this::closeLanesAndKernel);
+    started.add("engine", this::closeKernel);
+    started.addOutward("lanes", lanes::close);
     MemberRun run = assembly.assemble(volume, stopRequested, this::connected);
     member = Optional.of(run);
     tls = parts.tls();
@@ -354,11 +355,10 @@ public final class Server {
   }
 
   /**
-   * Stops the lanes, and then releases the kernel's memory. Reads may run until the lanes have
-   * stopped, and a moment longer on the threads of an embedding program.
+   * Releases the kernel's memory. Reads may run until the lanes have stopped, and a moment longer
+   * on the threads of an embedding program.
    */
-  private void closeLanesAndKernel() {
-    lanes.close();
+  private void closeKernel() {
     for (int millis = 0;
         millis < READ_MILLIS_MAX && member.filter(MemberRun::stopReads).isPresent();
         millis++) {

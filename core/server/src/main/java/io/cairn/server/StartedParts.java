@@ -45,7 +45,8 @@ final class StartedParts {
   }
 
   /**
-   * Adds a part that talks to others, and whose stop neither writes nor frees the member's state.
+   * Adds a part whose work others can observe, and whose stop neither writes nor frees the state of
+   * a failed member.
    */
   void addOutward(String name, Stop stop) {
     parts.push(new Part(name, stop, true));

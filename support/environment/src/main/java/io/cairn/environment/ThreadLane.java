@@ -88,15 +88,25 @@ final class ThreadLane implements Lane {
     LockSupport.unpark(thread);
   }
 
-  /** Stops the thread after its current task, and drops all others. */
+  /**
+   * Stops the thread after its current task, and drops all others. A task that freezes its own lane
+   * has failed and never returns, so it is not awaited.
+   */
   void freeze() {
     frozen = true;
     stop();
+    if (isOwnThread()) {
+      ended.countDown();
+    }
+  }
+
+  private boolean isOwnThread() {
+    return Thread.currentThread().threadId() == thread.threadId();
   }
 
   /** Waits for the thread to exit, unless called on the lane itself. */
   void awaitEnd() {
-    if (Thread.currentThread().threadId() == thread.threadId()) {
+    if (isOwnThread()) {
       return;
     }
     boolean interrupted = false;

@@ -9,6 +9,7 @@ import io.cairn.distribution.EmbeddedServer;
 import io.cairn.distribution.StartException;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.ProcessExit;
+import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.plugin.Extension;
 import io.cairn.spi.plugin.ExtensionPlugin;
 import io.cairn.spi.plugin.PluginContext;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -84,6 +86,30 @@ final class EmbeddedFailureIT {
         .as("a second server in the directory")
         .isInstanceOf(StartException.class);
     assertThat(hasContinued).isFalse();
+  }
+
+  /** An application may remove the directory in its callback, so no task may still write there. */
+  @Test
+  void failureIsReportedAfterTheTasksInProgress() throws StartException {
+    CompletableFuture<Scheduler> scheduler = new CompletableFuture<>();
+    CompletableFuture<Boolean> isReportedEarly = new CompletableFuture<>();
+    try (EmbeddedServer _ = start(context -> scheduler.complete(context.scheduler()))) {
+      Lane victim = scheduler.join().lane("victim");
+
+      scheduler
+          .join()
+          .lane("bystander")
+          .execute(() -> {
+            victim.execute(() -> {
+              throw new UncheckedIOException(cause);
+            });
+            isReportedEarly.complete(
+                reported.thenApply(_ -> true).completeOnTimeout(false, 2, TimeUnit.SECONDS).join());
+          });
+
+      assertThat(isReportedEarly).succeedsWithin(LONG).isEqualTo(false);
+      assertThat(reported).succeedsWithin(LONG);
+    }
   }
 
   @Test
