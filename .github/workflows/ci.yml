@@ -25,8 +25,8 @@ jobs:
   test:
     name: ${{ matrix.command }}
     runs-on: ubuntu-24.04
-    # The gate ends itself after 88 minutes, and the nightly soak after 120.
-    timeout-minutes: ${{ inputs.part == 'release' && 350 || 130 }}
+    # The gate ends itself after 88 minutes.
+    timeout-minutes: ${{ startsWith(matrix.command, 'soak') && 350 || 100 }}
     strategy:
       fail-fast: false
       matrix:
@@ -42,7 +42,7 @@ jobs:
               "soak arm64",
               "soak guest"
             ]'
-            || (inputs.part == 'nightly' || github.event_name == 'schedule') && '["soak nightly"]'
+            || (inputs.part == 'nightly' || github.event_name == 'schedule') && '["soak nightly", "soak tools tagged"]'
             || '["run verify", "run tools slow installed", "run tools lint integration"]'
           ) }}
     container:

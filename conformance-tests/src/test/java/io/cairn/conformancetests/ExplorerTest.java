@@ -112,6 +112,7 @@ final class ExplorerTest {
 
   @ParameterizedTest
   @FieldSource("SHRUNK")
+  @Tag("soak")
   void failureShrinksToATestThatFailsOnlyWithTheFlaw(Row row) throws Exception {
     System.setProperty("cairn.shrink.seconds", "300");
 
@@ -129,6 +130,7 @@ final class ExplorerTest {
   }
 
   @Test
+  @Tag("soak")
   void shrinkingFindsTheThresholdOfALength() {
     System.setProperty("cairn.shrink.seconds", "300");
 

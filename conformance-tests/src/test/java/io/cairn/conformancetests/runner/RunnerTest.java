@@ -53,6 +53,7 @@ final class RunnerTest {
   }
 
   @Test
+  @Tag("soak")
   void aRightBackendInAJarEndsWithZero() throws Exception {
     Path jar = JarOfBackend.write(directory.resolve("right.jar"), null);
     Path json = directory.resolve("reports/report.json");
@@ -98,6 +99,7 @@ final class RunnerTest {
   }
 
   @Test
+  @Tag("soak")
   void stoppedKitWritesTheReportThatItHas() throws Exception {
     Path jar = JarOfBackend.write(directory.resolve("right.jar"), null);
     Path json = directory.resolve("report.json");

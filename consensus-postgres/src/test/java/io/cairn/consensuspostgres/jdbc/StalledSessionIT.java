@@ -19,12 +19,14 @@ import java.sql.Statement;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member that is lost during a transaction does not block the others. */
+@Tag("soak")
 final class StalledSessionIT {
   @AutoClose private static PostgresServer server;
 

@@ -55,8 +55,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * small as a copy that is loaded from a backup, and a wrong record in it must be found. Also ages a
  * member near its quota, whose upkeep must write little and fit a small disk.
  */
-@Tag("slow")
 @SuppressWarnings("NullAway.Init") // The test sets the fields from its arguments.
+@Tag("soak")
 final class AgingTest {
   private static final int JOBS = 6000;
   private static final int REPORTS = 40;

@@ -82,6 +82,7 @@ final class DecoratedBackendTest {
   }
 
   @Test
+  @Tag("soak")
   void backupIsRestoredUnderOtherDecorators() throws Exception {
     write("sqlite+a");
     Path backup = directory.resolve("backup.db");

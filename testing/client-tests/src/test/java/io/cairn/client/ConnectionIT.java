@@ -26,6 +26,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -274,6 +275,7 @@ final class ConnectionIT {
   }
 
   @Test
+  @Tag("soak")
   void pageThatTheLinkCannotCarryInTimeShrinks(URI url, CairnClient local) throws IOException {
     IntStream.range(0, 32).forEach(i -> local.put("k/" + i, new byte[125_000]));
     try (Relay relay = new Relay(url);
@@ -286,6 +288,7 @@ final class ConnectionIT {
   }
 
   @Test
+  @Tag("soak")
   void waitsForAStuckListenerEnd(URI url, CairnClient local) {
     CompletableFuture<Void> released = new CompletableFuture<>();
     try (CairnClient cairn =

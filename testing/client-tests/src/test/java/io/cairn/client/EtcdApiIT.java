@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,16 +35,19 @@ final class EtcdApiIT extends RemoteSuite implements MemberContract {
   }
 
   @Test
+  @Tag("soak")
   void busyThreadsDelayNeitherRenewalsNorNoticesNorOtherListeners() throws Exception {
     SmallJvm.run("busy", url);
   }
 
   @Test
+  @Tag("soak")
   void backlogMayBeLargerThanTheHeap() throws Exception {
     SmallJvm.run("backlog", url);
   }
 
   @Test
+  @Tag("soak")
   void listingMayBeLargerThanTheHeap() throws Exception {
     SmallJvm.run("listing", url);
   }

@@ -5,8 +5,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 /** nginx allows 128 streams at a time, 1,000 on a connection, and requests of 1 MiB in a call. */
+@Tag("soak")
 final class NginxApiIT extends ProxySuite implements MemberContract {
   @Override
   List<String> command(Path directory, String front, String back) throws IOException {

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A handover costs as many requests, watches, events and entries among 400 as among 4. */
-@Tag("slow")
+@Tag("soak")
 final class RecipeCostsTest {
   private static final Duration TTL = Duration.ofHours(1);
 

@@ -19,6 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ final class BackendsIT {
   @TempDir Path scratch;
 
   @Test
+  @Tag("soak")
   void equalHistoriesGiveEqualAnswersAndHashesOnEveryBackend() throws Exception {
     Map<String, List<String>> seen = new LinkedHashMap<>();
     // All backends run concurrently, because each has a single client that mostly waits.
@@ -93,6 +95,7 @@ final class BackendsIT {
   }
 
   @Test
+  @Tag("soak")
   void thirdPartyBackendIsLoaded() throws Exception {
     ByteString key = ByteString.copyFromUtf8("greeting");
     Path plugins = Files.createDirectory(scratch.resolve("plugins"));

@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member with default options uses the memory and the processors that its machine has. */
+@Tag("soak")
 final class LargeMachineIT {
   private static final ByteString FIRST = ByteString.copyFromUtf8("large/");
   private static final ByteString END = ByteString.copyFromUtf8("large0");

@@ -170,6 +170,7 @@ final class LauncherTest {
     "'memory-budget: 100T', UTF-8, '', 64",
     "'memory-budget: [', UTF-8, '', 64"
   })
+  @Tag("soak")
   void heapFollowsTheConfigurationFile(
       String content, Charset charset, String flags, long initialMegabytes) throws Exception {
     Files.writeString(scratch.resolve("f"), content, charset);
@@ -192,6 +193,7 @@ final class LauncherTest {
 
   /** A POSIX shell starts a script's background commands with SIGINT ignored. */
   @Test
+  @Tag("soak")
   void serverInTheBackgroundOfAScriptStopsByInterruptOnly() throws Exception {
     String script =
         """
@@ -216,6 +218,7 @@ final class LauncherTest {
   }
 
   @Test
+  @Tag("soak")
   void localClusterIsFoundThroughASymbolicLinkAndSaysWhyAMemberEnds() throws Exception {
     Path link =
         Files.createSymbolicLink(
@@ -299,6 +302,7 @@ final class LauncherTest {
 
   /** With an invalid backend, the members exit before they open a port. */
   @Test
+  @Tag("soak")
   void localClusterRenewsCertificatesThatEndSoon() throws Exception {
     List<String> start =
         List.of(absolute(BIN.resolve("cairn-local-cluster")), "--tls", "data", "--backend=clay");
@@ -371,6 +375,7 @@ final class LauncherTest {
   /** JNI has an encoding of its own for characters above U+FFFF. */
   @ParameterizedTest
   @ValueSource(strings = {"rocksdb", "lmdb", "sqlite"})
+  @Tag("soak")
   void namesNeedNotBeAscii(String backend) throws Exception {
     Path dataDir = scratch.resolve("données ü-雪-\uD83D\uDD27-100%?");
 

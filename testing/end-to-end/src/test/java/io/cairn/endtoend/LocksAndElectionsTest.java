@@ -235,7 +235,7 @@ final class LocksAndElectionsTest {
 
   /** The server is a process, so that its memory for responses is less than the values need. */
   @Test
-  @Tag("slow")
+  @Tag("soak")
   void observersHoldNoMemoryForValuesThatTheyHaveRead(@TempDir Path folder) throws Exception {
     ByteString name = ByteString.copyFromUtf8("large");
     ByteString value = ByteString.copyFrom(new byte[1 << 20]);

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The packaged {@code cairnutl migrate}, on directories of real servers. */
 @Concurrent
+@Tag("soak")
 final class MigrateToolIT {
   private static final int SIGTERM_EXIT = 128 + 15;
   private static final int REQUESTS = 300;
@@ -27,7 +28,6 @@ final class MigrateToolIT {
   @TempDir Path data;
 
   @Test
-  @Tag("soak")
   void memberGoesFromBackendToBackend() throws Exception {
     List<String> before;
     try (ServerProcess server = start("rocksdb")) {

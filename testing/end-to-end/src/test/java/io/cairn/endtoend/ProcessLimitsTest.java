@@ -26,7 +26,7 @@ final class ProcessLimitsTest {
   @TempDir Path scratch;
 
   @Test
-  @Tag("slow")
+  @Tag("soak")
   void memberGoesOnWritingWhenClientsWantMoreConnectionsThanThereAreFiles() throws Exception {
     List<Socket> idle = new ArrayList<>();
     try (ServerProcess server = ServerProcess.startWithin("ulimit -n " + OPEN_FILES, scratch);

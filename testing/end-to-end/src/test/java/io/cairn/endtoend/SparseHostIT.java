@@ -7,12 +7,14 @@ import io.cairn.environment.FreePorts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member serves under systemd's {@code ProcSubset=pid}, and in a chroot that has no /proc. */
 @Concurrent
+@Tag("soak")
 final class SparseHostIT {
   @TempDir Path scratch;
 

@@ -70,6 +70,7 @@ final class StartMistakesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"lmdb", "memory", "sqlite"})
+  @Tag("soak")
   void directoryOfAnotherBackendIsRefused(String backend) throws Exception {
     try (ServerProcess server =
         ServerProcess.start(ServerProcess.Kind.CAIRN, scratch, "--backend", backend)) {
@@ -101,6 +102,7 @@ final class StartMistakesTest {
   }
 
   @Test
+  @Tag("soak")
   void backendThatLosesDataMustBeNamedAtEachStart() throws Exception {
     try (ServerProcess server =
         ServerProcess.start(ServerProcess.Kind.CAIRN, scratch, "--backend", "memory")) {
@@ -176,6 +178,7 @@ final class StartMistakesTest {
   }
 
   @Test
+  @Tag("soak")
   void damageInTheMiddleOfTheLogIsNamedWithItsPlace() throws Exception {
     try (ServerProcess server = ServerProcess.start(ServerProcess.Kind.CAIRN, scratch);
         GrpcClient client = new GrpcClient(server.port())) {

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /** Stores are quick to start and small, so that each test can have one. */
-@Tag("slow")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs Linux's /proc")
+@Tag("soak")
 final class FootprintTest {
   private static final Pattern REPORT =
       Pattern.compile("start (?<start>\\d+)\\s+memory (?<memory>\\d+)\\s*");

@@ -58,6 +58,7 @@ final class PackingGuardTest {
 
   @ParameterizedTest
   @FieldSource("BACKENDS")
+  @Tag("soak")
   void oldViewStopsPackingBeforeTheFilesGrowMuch(StorageBackend backend) {
     try (StorageEngine engine = thinned(backend)) {
       long sparse = engine.size().inUseBytes();

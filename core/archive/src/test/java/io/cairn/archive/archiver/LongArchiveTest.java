@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The number of objects and the work of a restore stay small while a cluster is never idle. */
-@Tag("slow")
+@Tag("soak")
 final class LongArchiveTest {
   private final ArchivingMember member = new ArchivingMember(1);
 
@@ -106,7 +106,6 @@ final class LongArchiveTest {
   }
 
   @Test
-  @Tag("soak")
   @Timeout(value = 1, unit = TimeUnit.HOURS)
   void thirtyDaysLeaveFewObjects() throws IOException {
     member.start();

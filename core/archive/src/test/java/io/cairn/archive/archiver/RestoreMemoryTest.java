@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("slow")
+@Tag("soak")
 final class RestoreMemoryTest {
   @AutoClose private final ArchivingMember member = new ArchivingMember(1);
 

@@ -173,6 +173,7 @@ final class KeyIndexStressTest {
    */
   @ParameterizedTest
   @CsvSource({"false, 90", "true, 180"})
+  @Tag("soak")
   void keysOfEventsTakeTheirPlaceTwiceIfLeased(boolean leased, int bytesMax) {
     Random random = new Random(1);
     try (KeyIndex index = new KeyIndex()) {

@@ -70,6 +70,7 @@ final class LargeDeletionTest {
 
   @ParameterizedTest
   @FieldSource("STORES")
+  @Tag("soak")
   void deletionsOfSingleKeysFit(Store store) {
     List<Bytes> keys = new ArrayList<>(fill(store));
     Collections.shuffle(keys, new Random(1));
@@ -81,6 +82,7 @@ final class LargeDeletionTest {
 
   @ParameterizedTest
   @FieldSource("STORES")
+  @Tag("soak")
   void deletionOfARangeAfterSingleKeysFits(Store store) {
     List<Bytes> keys = fill(store);
     Random random = new Random(1);
@@ -101,6 +103,7 @@ final class LargeDeletionTest {
   /** The limit does not count the gaps that scattered insertions leave. */
   @ParameterizedTest
   @FieldSource("STORES")
+  @Tag("soak")
   void deletionOfAnIndexWithGapsFits(Store store) {
     List<Bytes> keys = new ArrayList<>(fill(store));
     for (int i = 0; i < KEYS; i += 50) {

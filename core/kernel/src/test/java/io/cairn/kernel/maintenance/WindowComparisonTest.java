@@ -16,6 +16,7 @@ import io.cairn.virtualtime.Scrape;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -60,6 +61,7 @@ final class WindowComparisonTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 3, 4, KEYS - 1})
+  @Tag("slow")
   void wrongRecordIsFoundAtEitherEndOfAWindow(int key) {
     KernelCluster.falsify(third, "k" + key);
 
@@ -97,6 +99,7 @@ final class WindowComparisonTest {
   }
 
   @Test
+  @Tag("slow")
   void idleStoreIsComparedAgainAfterAnHour() {
     pass(PASS_MINUTES);
     KernelCluster.falsify(leader, "k0");
@@ -122,6 +125,7 @@ final class WindowComparisonTest {
   }
 
   @Test
+  @Tag("slow")
   void silentMemberIsReportedOnceAndThePassDoesNotCount() {
     cluster.stop(thirdId);
 

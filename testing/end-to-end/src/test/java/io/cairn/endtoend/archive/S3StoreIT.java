@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -138,6 +139,7 @@ final class S3StoreIT extends ArchiveConformance {
   }
 
   @Test
+  @Tag("soak")
   void changedCredentialsFileAppliesToTheNextRequest() throws IOException {
     Path credentials = server.credentials("writer", "expired");
     try (ObjectStore store = server.open(ROOT + "rotated/", credentials)) {

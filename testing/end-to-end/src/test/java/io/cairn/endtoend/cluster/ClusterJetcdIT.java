@@ -21,10 +21,12 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** jetcd, unmodified, works with a cluster and does not notice when members come and go. */
+@Tag("soak")
 final class ClusterJetcdIT {
   private static final long SECONDS_MAX = 60;
   private static final int WRITES = 60;

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,6 +75,7 @@ final class ClusterLeaseIT {
 
   /** Every later leader must honour the TTL in a keep-alive response. */
   @Test
+  @Tag("soak")
   void leaseThatIsKeptAliveOutlivesLeadersAndThenEnds() throws Exception {
     String key = "kept";
     long lease = cluster.leader().client().grant(TTL);

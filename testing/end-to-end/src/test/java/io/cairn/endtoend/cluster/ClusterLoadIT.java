@@ -8,10 +8,12 @@ import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.FullyOptimized;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @FullyOptimized
+@Tag("soak")
 final class ClusterLoadIT {
   @TempDir Path folder;
 

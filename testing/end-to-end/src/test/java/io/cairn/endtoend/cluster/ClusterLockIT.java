@@ -8,10 +8,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Locks of a cluster whose leader is killed. */
+@Tag("soak")
 final class ClusterLockIT {
   private static final int CONTENDERS = 20;
   private static final int ROUNDS = 5;

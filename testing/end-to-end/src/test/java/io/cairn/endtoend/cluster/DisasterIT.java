@@ -12,10 +12,12 @@ import io.cairn.endtoend.ledger.ResumingWatcher;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests members that lose their data, are rolled back, or lag far behind. */
+@Tag("soak")
 final class DisasterIT {
   private static final long END_SECONDS_MAX = 60;
 

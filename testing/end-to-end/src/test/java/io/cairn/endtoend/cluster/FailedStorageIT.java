@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * beyond the limit fail, even within an existing file.
  */
 @Timeout(600)
+@Tag("soak")
 final class FailedStorageIT {
   /** Log segments fit, but the engine's file does not. */
   private static final long ENGINE_FAILS_BYTES = 16 << 20;

@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +57,7 @@ final class FailoverIT {
   }
 
   @Test
+  @Tag("soak")
   void writesSucceedSoonAfterTheLeaderWasKilled() throws Exception {
     List<Duration> outages = new ArrayList<>();
     for (int i = 0; i < ROUNDS; i++) {

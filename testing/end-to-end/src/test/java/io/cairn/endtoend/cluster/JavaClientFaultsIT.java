@@ -41,6 +41,7 @@ final class JavaClientFaultsIT {
   private final Map<ClusterMember, CairnClient> bound = new LinkedHashMap<>();
 
   @Test
+  @Tag("soak")
   void outcomesMirrorsAndLocksStayTrue() throws Exception {
     run(1);
   }

@@ -10,6 +10,7 @@ import io.cairn.apiprotos.etcdserverpb.WatchCreateRequest;
 import io.cairn.consensuspostgres.jdbc.PostgresServer;
 import io.cairn.endtoend.WatchCall;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ final class LearnerReadsIT {
   }
 
   @Test
+  @Tag("soak")
   void withPostgres() throws Exception {
     try (PostgresServer database = PostgresServer.start()) {
       readAndPromote("learner-postgres", PostgresClusterIT.flags(database, database.address()));

@@ -15,10 +15,12 @@ import io.cairn.endtoend.ledger.LedgerClients;
 import io.cairn.endtoend.ledger.ResumingWatcher;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clusters grow, shrink, and get members back, while clients work with them. */
+@Tag("soak")
 final class MembershipIT {
   private static final int CLIENTS = 4;
   private static final long END_SECONDS_MAX = 60;

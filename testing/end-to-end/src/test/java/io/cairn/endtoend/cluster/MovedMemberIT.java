@@ -19,12 +19,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests a member whose host name resolves to a new address after a restart, as a pod's name does.
  */
+@Tag("soak")
 final class MovedMemberIT {
   /** By default, the JVM would cache the member's old address for 30 seconds. */
   private static final Duration START_MAX = Duration.ofSeconds(15);

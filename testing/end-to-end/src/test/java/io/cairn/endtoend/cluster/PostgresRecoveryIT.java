@@ -158,6 +158,7 @@ final class PostgresRecoveryIT {
   }
 
   @Test
+  @Tag("soak")
   void damagedDirectoryAndDamagedLogAreEachReplacedFromTheOther() throws Exception {
     RangeResponse all = write();
     first.kill();
@@ -175,6 +176,7 @@ final class PostgresRecoveryIT {
   }
 
   @Test
+  @Tag("soak")
   void memberWithoutDurableStorageNoticesALossAndCannotSeed() throws Exception {
     second.flags("--backend=memory");
     second.start();

@@ -42,6 +42,7 @@ final class RebuildIT {
   @TempDir Path scratch;
 
   @Test
+  @Tag("soak")
   void everyBackendIsRebuiltUnlessAMajorityIsDamaged() throws Exception {
     try (Cluster cluster = Cluster.prepare("rebuild", 3, scratch, "--scrub-period=1s")) {
       List<ClusterMember> members = cluster.members();

@@ -91,6 +91,7 @@ final class RemediesIT {
   }
 
   @Test
+  @Tag("soak")
   void membersRejoinAForcedSurvivorAndTheirOwnLogDirectory() throws Exception {
     try (Cluster cluster =
         Cluster.prepare(

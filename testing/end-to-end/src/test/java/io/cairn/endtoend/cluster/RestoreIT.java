@@ -107,6 +107,7 @@ final class RestoreIT {
   }
 
   @Test
+  @Tag("soak")
   void backupIsRestoredWithoutRaftAndWithoutADurableBackend() throws Exception {
     Path backup = folder.resolve("backup.db");
     List<String> before = backup(ServerProcess.Kind.CAIRN, backup);

@@ -20,10 +20,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members are stopped and started one after the other, as for an upgrade. */
+@Tag("soak")
 final class RollingRestartIT {
   private static final int WRITERS = 4;
   private static final int ROUNDS = Integer.getInteger("cairn.rolling.rounds", 1);

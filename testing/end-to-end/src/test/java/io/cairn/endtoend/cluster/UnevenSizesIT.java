@@ -33,11 +33,13 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Whatever a member with the smallest budget has stored can be read in every way. */
+@Tag("soak")
 final class UnevenSizesIT {
   private static final ByteString FROM = ByteString.copyFromUtf8("sizes/");
   private static final ByteString TO = ByteString.copyFromUtf8("sizes0");

@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -117,6 +118,7 @@ final class FuzzIT {
 
   /** Proves that Jazzer instruments this JDK's class files and that findings fail a run. */
   @Test
+  @Tag("soak")
   void plantedBugIsFound() throws Exception {
     Outcome outcome =
         fuzz(new Target("testing/end-to-end", "endtoend.fuzz.PlantedFuzzTarget", 500_000, ""));

@@ -226,6 +226,7 @@ final class HelmChartIT {
   }
 
   @Test
+  @Tag("soak")
   void releaseWithoutVolumesWaitsForARestoreThatAReplacedVolumeDoesNotRepeat(
       @TempDir Path directory) throws Exception {
     String values = "--set=archive.claim=backups,tls.plaintextClients=true";
@@ -327,6 +328,7 @@ final class HelmChartIT {
   }
 
   @Test
+  @Tag("soak")
   void membersOverPostgresNeedNoVolumesAndApplyTheUsersOnce(@TempDir Path directory)
       throws Exception {
     try (PostgresServer database = PostgresServer.start();

@@ -12,6 +12,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,6 +83,7 @@ final class ConsoleActionsIT {
   }
 
   @Test
+  @Tag("soak")
   void valuesAndFoldersAreDownloadedWhole(@TempDir Path downloads) throws Exception {
     String value = "A line of a long value.\n".repeat(20_000);
     var _ = server.put("/kv/files/long.txt", value);
@@ -144,6 +146,7 @@ final class ConsoleActionsIT {
   }
 
   @Test
+  @Tag("soak")
   void valueIsCopied() throws Exception {
     var _ = server.put("/kv/copied", "to the clipboard");
     browser.open(server.console("keys/copied"));
@@ -157,6 +160,7 @@ final class ConsoleActionsIT {
   }
 
   @Test
+  @Tag("soak")
   void earlierRevisionAndDeletedKeyAreRestored() throws Exception {
     var _ = server.put("/kv/restored", "good");
     var _ = server.put("/kv/restored", "bad");
@@ -177,6 +181,7 @@ final class ConsoleActionsIT {
   }
 
   @Test
+  @Tag("soak")
   void brokenJsonIsSavedOnlyIfTheUserInsists() throws Exception {
     var _ = server.put("/kv/settings", "{\"port\":80}");
     browser.open(server.console("keys/settings"));
@@ -193,6 +198,7 @@ final class ConsoleActionsIT {
   }
 
   @Test
+  @Tag("soak")
   void keyWithATtlKeepsItsLeaseWhenEditedAndIsListedWithIt() throws Exception {
     var _ = server.put("/kv/brief?ttl=30m", "x");
     browser.open(server.console("keys"));

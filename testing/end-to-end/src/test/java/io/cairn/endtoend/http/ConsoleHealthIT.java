@@ -34,6 +34,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -237,6 +238,7 @@ final class ConsoleHealthIT {
   }
 
   @Test
+  @Tag("soak")
   void fullQuotaIsNamedAndItsRemedyWorks(@TempDir Path directory) throws Exception {
     try (HttpServer server = HttpServer.start(directory, "--quota-backend-bytes=1048576")) {
       browser.open(server.console(""));
@@ -311,6 +313,7 @@ final class ConsoleHealthIT {
   }
 
   @Test
+  @Tag("soak")
   void archiveIsShownAndItsFailureIsNamed(@TempDir Path directory) throws Exception {
     Path archive = Files.createDirectory(directory.resolve("archive"));
     try (HttpServer server =
@@ -347,6 +350,7 @@ final class ConsoleHealthIT {
   }
 
   @Test
+  @Tag("soak")
   void problemsOfPluginsAreNamedAndOnlyAFailureEndsReadiness(@TempDir Path directory)
       throws Exception {
     Volume volume = new Volume();

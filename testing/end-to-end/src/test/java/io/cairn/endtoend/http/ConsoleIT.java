@@ -13,6 +13,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -243,6 +244,7 @@ final class ConsoleIT {
   }
 
   @Test
+  @Tag("soak")
   void newSearchCanBeStoppedToo() throws Exception {
     browser.open(console + "#keys");
     var _ =
@@ -263,6 +265,7 @@ final class ConsoleIT {
   }
 
   @Test
+  @Tag("soak")
   void moreLeasesThanAreReadAreCounted() throws Exception {
     browser.open(console + "#keys");
     var _ =
@@ -323,6 +326,7 @@ final class ConsoleIT {
   }
 
   @Test
+  @Tag("soak")
   void foldersOfManyKeysCostLittle() throws Exception {
     for (int folder = 0; folder < 3; folder++) {
       for (int key = 0; key < 250; key++) {

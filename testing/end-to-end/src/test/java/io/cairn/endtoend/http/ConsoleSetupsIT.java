@@ -82,6 +82,7 @@ final class ConsoleSetupsIT {
   }
 
   @Test
+  @Tag("soak")
   void throughAPortForward(@TempDir Path directory) throws Exception {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     try (HttpServer server = HttpServer.start(directory);
@@ -99,6 +100,7 @@ final class ConsoleSetupsIT {
   }
 
   @Test
+  @Tag("soak")
   void onPostgres(@TempDir Path directory) throws Exception {
     try (PostgresServer database = PostgresServer.start();
         HttpServer server =

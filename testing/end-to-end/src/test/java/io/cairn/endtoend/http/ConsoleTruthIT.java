@@ -23,6 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +58,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void pageEndsWithItsLoginAndContinuesForTheSameUser(@TempDir Path directory) throws Exception {
     String[] options = {
       "--backend=sqlite",
@@ -122,6 +124,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void transactionWithALongResultSaysThatItRan() throws Exception {
     store.put("large", "x".repeat(900_000));
     browser.open(server.console("transaction"));
@@ -154,6 +157,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void refusedKeyLeavesNoLease() throws Exception {
     String leases = server.post("/v3/lease/leases", "{}").body();
     faults.set(_ -> {
@@ -171,6 +175,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void runningActionCannotBeCancelled() throws Exception {
     store.put("slow", "x");
     var release = new CompletableFuture<Void>();
@@ -212,6 +217,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void noRoleIsPreselectedAndRootIsOfferedOnANewStore() throws Exception {
     server.post("/v3/auth/user/add", "{\"name\":\"ann\",\"options\":{\"no_password\":true}}");
     browser.open(server.console("access"));
@@ -226,6 +232,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void keyReturnsWithoutItsEndedLeaseAndTheEditorRemovesATtl() throws Exception {
     try (Lease lease = store.lease(Duration.ofMinutes(10))) {
       store.put("ended", "x", lease);
@@ -252,6 +259,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void rowsThatAreLeftOutAreCounted() throws Exception {
     fill("rows/", 2100);
     browser.open(server.console("keys/rows%2F"));
@@ -281,6 +289,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void undoGoesOnWithoutItsPage() throws Exception {
     fill("undone/", 1300);
     store.delete(Keys.prefix("undone/"));
@@ -312,6 +321,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void reloadShowsTheSameKeyTabSearchAndOrder() throws Exception {
     store.put("same/", "of the key that looks like a folder");
     store.put("same/deep/needle", "x");
@@ -371,6 +381,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void outcomeThatArrivesAfterTheLoginWaitsForItsUser(@TempDir Path directory) throws Exception {
     var arrived = new CompletableFuture<Void>();
     var release = new CompletableFuture<Void>();
@@ -423,6 +434,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void backDoesNotReachTheAddressesOfAnEarlierUser(@TempDir Path directory) throws Exception {
     try (HttpServer closed = startWithUsers(directory)) {
       browser.open(closed.console("keys/secret"));
@@ -457,6 +469,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void editorWithoutTypedTextEndsWhenALoginIsNeeded(@TempDir Path directory) throws Exception {
     try (HttpServer closed = startWithUsers(directory)) {
       closed.administer(new AuthRequest.Disable());
@@ -473,6 +486,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void linkThatIsOpenedAfterASessionLeadsAnotherUserToItsPage(@TempDir Path directory)
       throws Exception {
     try (HttpServer closed = startWithUsers(directory)) {
@@ -490,6 +504,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void unknownOutcomeReturnsWithItsUser(@TempDir Path directory) throws Exception {
     try (HttpServer closed = startWithUsers(directory)) {
       browser.open(closed.console("transaction"));
@@ -508,6 +523,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void changeOfOnesOwnPasswordHasAnOutcome(@TempDir Path directory) throws Exception {
     try (HttpServer closed = startWithUsers(directory)) {
       browser.open(closed.console("access"));
@@ -523,6 +539,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void logOutAsksBeforeItDiscardsATransaction(@TempDir Path directory) throws Exception {
     try (HttpServer closed = startWithUsers(directory)) {
       browser.open(closed.console("transaction"));
@@ -538,6 +555,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void restoredVersionHasItsOwnLeaseOrNone() throws Exception {
     try (Lease lease = store.lease(Duration.ofMinutes(10))) {
       store.put("own", "lasting");
@@ -560,6 +578,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void backReturnsThroughSeparatorSearchKeyAndFolder() throws Exception {
     store.put("steps/config", "of the last step");
     browser.open(server.console("keys"));
@@ -605,6 +624,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void refusalDoesNotSettleAnEarlierUnknownOutcome() throws Exception {
     refuse(Refusal.UNAVAILABLE);
     browser.open(server.console("transaction"));
@@ -624,6 +644,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void undoWithoutARecordOrWithRefusalsIsIncomplete() throws Exception {
     store.put("cut/key", "x");
     long deleted = store.put("cut/key", "y") + 1;
@@ -640,6 +661,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void accessSaysWhatAnActionReachesOrLacks(@TempDir Path directory) throws Exception {
     try (HttpServer open = HttpServer.start(directory, "--bcrypt-cost=4")) {
       open.addUser("app");
@@ -664,6 +686,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void longKeysSqueezeNeitherDurationsNorFields() throws Exception {
     try (Lease lease = store.lease(Duration.ofMinutes(270))) {
       store.put("wide".repeat(100), "x", lease);

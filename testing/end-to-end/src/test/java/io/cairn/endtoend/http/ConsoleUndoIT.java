@@ -9,10 +9,12 @@ import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The rules of an undo, on the console's page. */
 @Concurrent
+@Tag("soak")
 final class ConsoleUndoIT extends UndoRules {
   /** A result whose button is busy is that of the writes before. */
   private static final String HAS_ENDED =

@@ -64,6 +64,7 @@ final class IncidentIT {
   }
 
   @Test
+  @Tag("soak")
   void undoRestoresOnlyWhatThePreviewShowedAndCanBeRepeatedAndUndone() throws Exception {
     IntStream.range(0, 250).forEach(i -> store.put("/a/" + i, "old"));
     long before = store.put("/a/changed", "old");
@@ -96,6 +97,7 @@ final class IncidentIT {
   }
 
   @Test
+  @Tag("soak")
   void objectsOfKubernetesComeWithAdviceAlsoWithoutANamespace() throws Exception {
     long before = store.put("/k/namespaces/a", "{\"apiVersion\":\"v1\"}");
     store.delete("/k/namespaces/a");
@@ -121,6 +123,7 @@ final class IncidentIT {
   }
 
   @Test
+  @Tag("soak")
   void printedCommandSurvivesTheShellAndHasNoPassword() throws Exception {
     store.put("-it's$(echo)\u001b/key", "x");
     store.delete(Keys.prefix("-it"));
@@ -217,6 +220,7 @@ final class IncidentIT {
   }
 
   @Test
+  @Tag("soak")
   void topAndTheLogNameTheUserAndTheKeysButNoValue() throws Exception {
     try (CairnClient client =
         CairnClient.builder()
@@ -237,6 +241,7 @@ final class IncidentIT {
   }
 
   @Test
+  @Tag("soak")
   void topShowsAWatcherWhoseClientDoesNotRead() throws Exception {
     try (WatchStream stream = server.store().watch().open(Caller.LOCAL, () -> {})) {
       stream.create(
@@ -275,6 +280,7 @@ final class IncidentIT {
   }
 
   @Test
+  @Tag("soak")
   void timeBeforeTheStartIsRefused() throws Exception {
     assertThat(as("root", "undo / --at 2020-01-01T00:00Z", 1)).contains("no member knows", "--rev");
   }

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * output of {@code cairnutl undo}, meets a rate limit, and may be interrupted. A model says what
  * must exist afterwards.
  */
-@Tag("slow")
+@Tag("soak")
 final class RandomAccidentsTest {
   private static final int ACCIDENTS = 6;
 

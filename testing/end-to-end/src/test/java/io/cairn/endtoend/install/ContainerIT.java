@@ -12,6 +12,7 @@ import io.cairn.environment.FreePorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The image runs read-only, as an unprivileged user, on a base image that has only a few libraries.
  */
 @Concurrent
+@Tag("soak")
 final class ContainerIT {
   private static final int SIGTERM_EXIT = 128 + 15;
   private static final String PASSWORD = "Grüße";

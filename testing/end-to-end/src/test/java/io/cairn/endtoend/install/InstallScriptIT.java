@@ -76,6 +76,7 @@ final class InstallScriptIT {
   }
 
   @Test
+  @Tag("soak")
   void damagedArchiveIsNotInstalled() throws Exception {
     Path damaged = folder.resolve("damaged");
     // The copy uses hard links, except for the file that the test changes.

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of {@code migrate.md} move the store of a real API server. */
 @Concurrent
+@Tag("soak")
 final class ApiServerMigrationIT {
   private static final String PAGE = "operate/migrate.md";
 
@@ -34,7 +35,6 @@ final class ApiServerMigrationIT {
   }
 
   @Test
-  @Tag("soak")
   void runningApiServerMovesToCairnAndBackAndItsWatchMissesNothing() throws Exception {
     ManualPage page = ManualPage.read(PAGE);
 

@@ -42,6 +42,7 @@ final class PostgresCopiesIT {
   PostgresCopiesIT() throws Exception {}
 
   @Test
+  @Tag("soak")
   void drillServesTheDumpAndLeavesTheOriginalAndItsArchiveAlone() throws Exception {
     Path archive = Files.createDirectory(directory.resolve("archive"));
     List<ManualPage.Block> drill = page.under("Run a drill");

@@ -34,6 +34,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -207,6 +208,7 @@ final class FollowIT {
   }
 
   @Test
+  @Tag("soak")
   void clientsOfTheTargetAreNoticedWhileTheSourceIsDead() throws Exception {
     ServerProcess process = test.etcdProcess();
     Tool follower = test.follow(test.connect(process), cairn, "--to-is-copy").await("lag-ms");
@@ -249,6 +251,7 @@ final class FollowIT {
   }
 
   @Test
+  @Tag("soak")
   void leasesOfTheTargetOutlastAnOutageOfTheSource() throws Exception {
     ServerProcess process = test.etcdProcess();
     Store source = test.connect(process);
@@ -416,6 +419,7 @@ final class FollowIT {
   }
 
   @Test
+  @Tag("soak")
   void strayWriteDuringAnOutageBlocksTheTargetWhenTheSourceReturns() throws Exception {
     ServerProcess process = test.etcdProcess();
     Store source = test.connect(process);
@@ -466,6 +470,7 @@ final class FollowIT {
   }
 
   @Test
+  @Tag("soak")
   void urlOfTheSourceAmongThoseOfTheTargetIsRefusedOnceItResponds() throws Exception {
     AtomicBoolean isUp = new AtomicBoolean();
     Store misplaced =
@@ -486,6 +491,7 @@ final class FollowIT {
   }
 
   @Test
+  @Tag("soak")
   void commandWaitsForTheTarget() throws Exception {
     int port = FreePorts.next();
     Tool tool = test.switchOver(etcd, new Store(port, cairn.service())).await("retrying");

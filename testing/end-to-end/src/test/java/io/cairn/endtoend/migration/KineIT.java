@@ -28,6 +28,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,6 +89,7 @@ final class KineIT {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("soak")
   void scansOfKineGrowInProportionToItsKeys(Version version) throws Exception {
     store.fill("/registry/a/", 250);
     long ofFew = rowsScannedByACopy(version);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +49,7 @@ final class LateWriteIT {
   }
 
   @Test
+  @Tag("soak")
   void switchVoidsTheWriteOfItsPredecessor() throws Exception {
     Store source = test.etcd();
     Store target = test.cairn();

@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,6 +83,7 @@ final class SwitchIT {
   }
 
   @Test
+  @Tag("soak")
   void switchBeginsAlthoughADistantTargetAlwaysLags() throws Exception {
     try (Tool follower = test.follow(etcd, cairn)) {
       follower.replays(cairn, etcd.revision());
@@ -108,6 +110,7 @@ final class SwitchIT {
   }
 
   @Test
+  @Tag("soak")
   void wayBackWaitsUntilARestartHasRenewedTheLeases() throws Exception {
     Store source =
         beforeTheFence(() -> {
@@ -175,6 +178,7 @@ final class SwitchIT {
   }
 
   @Test
+  @Tag("soak")
   void signalLiftsTheFence() throws Exception {
     ServerProcess tool = test.switchProcess(etcd, stalledTarget());
     Eventually.holds("the fence", Tool.TIMEOUT, etcd::isFenced);
@@ -185,6 +189,7 @@ final class SwitchIT {
   }
 
   @Test
+  @Tag("soak")
   void killedSwitchHasPrintedItsRemedyAndCanBeFinished() throws Exception {
     ServerProcess tool = test.switchProcess(etcd, stalledTarget());
     Eventually.holds("the fence", Tool.TIMEOUT, etcd::isFenced);
@@ -348,6 +353,7 @@ final class SwitchIT {
   }
 
   @Test
+  @Tag("soak")
   void eachSideHasItsOwnCertificatesAndLogin() throws Exception {
     List<String> command =
         new ArrayList<>(

@@ -125,6 +125,7 @@ final class DiscoveryTest {
    * for its own host name.
    */
   @Test
+  @Tag("soak")
   void certificatesOfFoundMembersHaveToBeForTheDomain() throws Exception {
     CertificateAuthority authority = CertificateAuthority.create("known to Java", 2);
     trust(authority.material().certificate());

@@ -7,7 +7,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("slow")
+@Tag("soak")
 final class ExplorerTest {
   private static final long STATES_MAX = 100_000;
 

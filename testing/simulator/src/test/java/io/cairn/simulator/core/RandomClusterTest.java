@@ -32,6 +32,7 @@ final class RandomClusterTest {
   }
 
   @Test
+  @Tag("soak")
   void rareSituationsComeAbout() {
     TreeSet<String> reached = new TreeSet<>();
 

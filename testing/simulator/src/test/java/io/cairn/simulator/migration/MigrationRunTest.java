@@ -40,7 +40,7 @@ final class MigrationRunTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("soak")
   void alarmThatOutlivesAKilledSwitchCanBeDisarmed() {
     assertThat(passed(1, MigrationRun.withLateAlarm(1)).reached.counts()).containsKey("late alarm");
   }

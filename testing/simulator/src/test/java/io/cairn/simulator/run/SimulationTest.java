@@ -54,7 +54,7 @@ final class SimulationTest {
    */
   @ParameterizedTest(name = "{0}")
   @MethodSource("schedules")
-  @Tag("slow")
+  @Tag("soak")
   void formerFailuresStayFixed(String name) throws IOException, URISyntaxException {
     URL file = SimulationTest.class.getResource("/schedules/" + name);
     assertThat(file).isNotNull();
@@ -183,7 +183,7 @@ final class SimulationTest {
 
   /** Password salts and tokens are random, but derived from the seed. */
   @Test
-  @Tag("slow")
+  @Tag("soak")
   void seedRepeatsRunWithUsers() {
     Plan plan = Swarm.shortPlan(4, 3).withUsers(true);
 
