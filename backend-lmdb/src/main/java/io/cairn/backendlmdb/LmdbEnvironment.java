@@ -196,7 +196,7 @@ final class LmdbEnvironment implements AutoCloseable {
     }
     if (!FreePages.include(data, pageBytes, there / pageBytes, needed / pageBytes)) {
       throw new StorageException.Damaged(
-          "'%s' has %d bytes instead of %d; restore the member unless it repairs itself"
+          "'%s' has %d bytes instead of %d; unless the member repairs itself, replace it, or restore a backup if it is the only one"
               .formatted(data, there, needed));
     }
   }

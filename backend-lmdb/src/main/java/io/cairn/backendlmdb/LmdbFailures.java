@@ -78,7 +78,10 @@ final class LmdbFailures {
           new StorageException.Full(message + "; raise the address space limit (ulimit -v)", cause);
       case PAGE_NOTFOUND, CORRUPTED, INVALID ->
           new StorageException.Damaged(
-              message + "; restore the member unless it repairs itself", cause);
+              message
+                  + "; unless the member repairs itself, replace it, or restore a backup if it is"
+                  + " the only one",
+              cause);
       case VERSION_MISMATCH, INCOMPATIBLE ->
           new StorageException.Damaged(
               message + "; it was written by another version of LMDB", cause);

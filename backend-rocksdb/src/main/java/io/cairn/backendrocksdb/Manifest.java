@@ -53,7 +53,7 @@ final class Manifest {
     int end = manifest.endOfRecords();
     if (!manifest.isTornFrom(end)) {
       throw new StorageException.Damaged(
-          "'%s' has a damaged record at byte %d; restore the member unless it repairs itself"
+          "'%s' has a damaged record at byte %d; unless the member repairs itself, replace it, or restore a backup if it is the only one"
               .formatted(file, end));
     }
   }

@@ -64,6 +64,9 @@ final class RocksDbFailures {
 
   private static StorageException damaged(String message, RocksDBException e) {
     return new StorageException.Damaged(
-        message + "; restore the member unless it repairs itself", e);
+        message
+            + "; unless the member repairs itself, replace it, or restore a backup if it is the"
+            + " only one",
+        e);
   }
 }

@@ -63,7 +63,7 @@ final class ManifestTest {
     int record = records(intact).get(20);
     Arrays.fill(intact, record, 32 << 10, (byte) 0);
     Files.write(manifest, intact);
-    assertThatThrownBy(() -> Manifest.verify(directory)).hasMessageEndingWith("repairs itself");
+    assertThatThrownBy(() -> Manifest.verify(directory)).hasMessageContaining("restore a backup");
   }
 
   /** Returns where the records of the first block begin. */

@@ -39,7 +39,10 @@ final class SqliteFailures {
       case FULL -> full(message, e);
       case CORRUPT, FORMAT, NOT_A_DATABASE ->
           new StorageException.Damaged(
-              message + "; restore the member unless it repairs itself", e);
+              message
+                  + "; unless the member repairs itself, replace it, or restore a backup if it is"
+                  + " the only one",
+              e);
       case BUSY ->
           new StorageException.Failed(
               message + "; another program has the file open; close that program", e);
