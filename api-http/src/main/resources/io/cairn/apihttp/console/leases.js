@@ -2,7 +2,7 @@
 
 import {choice, keyLink, remember} from './address.js';
 import {call, inspect, ResponseTooLong, write} from './api.js';
-import {fromBase64} from './bytes.js';
+import {fromBase64, show} from './bytes.js';
 import {ask} from './dialog.js';
 import {counted, dateAndTime, duration, hexId, number} from './format.js';
 import {button, el, notice, quiet, table} from './page.js';
@@ -78,6 +78,7 @@ export async function describeLease(id, signal, {withKeys = true} = {}) {
       granted: Number(lease.grantedTTL ?? 0),
       keys: attached.slice(0, KEYS_SHOWN).map((key) => fromBase64(key)),
       keyCount: attached.length,
+      allKeys: attached.join(),
     };
   };
   try {
@@ -95,11 +96,18 @@ export async function describeLease(id, signal, {withKeys = true} = {}) {
 
 /** Asks whether to revoke a lease, and returns whether it was revoked. */
 export async function revokeLease(id) {
+  let stated;
+  let current;
   const text = async () => {
-    const now = await describeLease(id);
-    return now.unlisted ? 'All of its keys are deleted with it.' : now.keyCount === 0 ? 'It has no keys.' : `This deletes ${counted(now.keyCount, 'key')}.`;
+    [stated, current] = [current, await describeLease(id)];
+    const {unlisted, keys, keyCount} = current;
+    const names = keys.map((key) => show(key)).join(', ') + (keyCount > keys.length ? ', …' : '');
+    return unlisted ? `All of its keys are deleted with it (${unlisted}). You must be allowed to write each of them.`
+      : keyCount === 0 ? 'It has no keys.' : `This deletes ${counted(keyCount, 'key')}: ${names}`;
   };
-  const isRevoked = await ask(`Revoke lease ${hexId(id)}`, [], 'Revoke', {text, act: () => write('lease/revoke', {ID: id}), danger: true}) !== null;
+  // The text names only some keys, so it can stay the same although one has been exchanged.
+  const act = (_, outdated) => outdated && stated.allKeys !== current.allKeys ? outdated() : write('lease/revoke', {ID: id});
+  const isRevoked = await ask(`Revoke lease ${hexId(id)}`, [], 'Revoke', {text, act, danger: true}) !== null;
   if (isRevoked) {
     notice(`Revoked lease ${hexId(id)}.`);
   }

@@ -205,14 +205,35 @@ final class ConsoleTruthIT {
       store.put("leased/2", "x", lease);
 
       browser.clickAt("//tr[contains(., '" + id + "')]//button");
-      browser.awaitText("This deletes 2 keys.");
+      browser.awaitText("This deletes 2 keys: leased/1, leased/2");
       store.put("leased/3", "x", lease);
       browser.click("dialog//button", "Revoke");
-      browser.awaitText("This deletes 3 keys.");
+      browser.awaitText("This deletes 3 keys");
       assertThat(store.count(Keys.prefix("leased/"))).isEqualTo(3);
 
       browser.click("button", "Revoke anyway");
       browser.awaitText("Revoked lease " + id);
+    }
+  }
+
+  @Test
+  void revocationAsksAgainIfAKeyHasBeenExchanged() throws Exception {
+    try (Lease lease = store.lease(Duration.ofMinutes(10))) {
+      String id = Long.toHexString(lease.id());
+      for (int i = 1; i <= 6; i++) {
+        store.put("swapped/" + i, "x", lease);
+      }
+      browser.open(server.console("leases"));
+      browser.awaitText(id);
+
+      browser.clickAt("//tr[contains(., '" + id + "')]//button");
+      browser.awaitText("This deletes 6 keys");
+      store.put("swapped/6", "x");
+      store.put("swapped/7", "x", lease);
+      browser.click("dialog//button", "Revoke");
+
+      browser.awaitText("Revoke anyway");
+      assertThat(store.get("swapped/7")).isPresent();
     }
   }
 
