@@ -14,6 +14,7 @@ import {drawing} from './surroundings.js';
 const BURSTS = 10;
 const KEYS_SHOWN = 20;
 const FOLDERS_SHOWN = 50;
+const MARGIN_MILLIS = 50;
 const POLL_MILLIS = 300;
 const RUNS_MILLIS = 3000;
 const WRITES = ['restore', 'revert', 'remove'];
@@ -62,7 +63,7 @@ export function undoPage(subject, signal) {
     el('h1', {}, 'Undo'),
     form(() => open({}), {class: 'line'}, prefix, el('button', {}, 'List changes')),
     el('div', {class: 'line'}, ['Only', 'Except', 'Namespace'].map((label, at) => el('label', {}, label, filters[at]))),
-    form(submitSpan, {class: 'line'}, el('label', {}, 'Deleted at', deleted), el('button', {}, 'Preview')),
+    form(submitSpan, {class: 'line'}, el('label', {}, 'Deleted at revision', deleted), el('button', {}, 'Preview')),
     form(submitPoint, {class: 'line'},
       el('label', {}, 'Or back to', point), el('label', {}, 'Changes until', until),
       el('label', {}, revert, 'Also revert changed keys'), el('label', {}, remove, 'Also remove new keys'), el('button', {}, 'Preview')),
@@ -198,7 +199,7 @@ async function follow(subject, options, place, signal) {
   signal.removeEventListener('abort', goesOn);
   const {failure} = state;
   return [outcomes(`${STATES[state.state]}: ${titleOf(options)}`, state,
-    failure && el('p', {class: 'bad'}, `${failure}. The outcome of the last writes may be unknown. Continuing finds it out.`), [
+    failure && el('p', {class: 'bad'}, `${explain({message: failure})}. The outcome of the last writes may be unknown. Continuing finds it out.`), [
       failure && button('Continue', () => start(subject, options), {class: 'main'}),
       button('Undo this', () => go(addressOf('undo', subject, reversalOf(options)))),
     ])];
@@ -209,12 +210,18 @@ async function revisionOf(text, signal) {
   if (typed !== null && typed !== '0') {
     return typed;
   }
-  const age = Date.now() - (parseTime(text) ?? NaN);
-  if (!(age >= 0)) {
+  const time = parseTime(text) ?? NaN;
+  if (!(time <= Date.now())) {
     refuse('Enter a revision, or a past time such as 2026-12-26 14:05.');
   }
-  const revision = await inspect('Revision', {age_millis: age}, {signal});
-  return revision < 0 ? refuse('No member remembers the revision of that time. Enter a revision.') : revision;
+  // The member counts the age from the arrival of the request. The margin keeps that delay from selecting a later state.
+  for (let margin = MARGIN_MILLIS; ; margin *= 2) {
+    const asked = Date.now();
+    const revision = await inspect('Revision', {age_millis: asked - time + margin}, {signal});
+    if (Date.now() - asked <= margin) {
+      return revision < 0 ? refuse('No member remembers the revision of that time. Enter a revision.') : revision;
+    }
+  }
 }
 
 /** `restore` and `revert` receive the first and the last revision of the row that the user chooses. */

@@ -62,6 +62,7 @@ import picocli.CommandLine.ParseResult;
 /** {@code cairnutl undo}: lists the changes of a prefix, and takes them back. */
 public record UndoCommand(BackendSource backends) implements Command {
   private static final int WRITES_IN_FLIGHT_MAX = 512;
+  private static final Duration FIRST_MARGIN = Duration.ofMillis(50);
 
   public static CommandSpec specification(BackendSource backends, List<String> arguments) {
     CommandSpec undo =
@@ -230,7 +231,9 @@ public record UndoCommand(BackendSource backends) implements Command {
     long revision =
         options.has(AT) && !options.has(ARCHIVE)
             ? revisionAt(
-                client, TimeArgument.of(options.arguments().matchedOptionValue(AT, ""), AT))
+                client,
+                TimeArgument.of(options.arguments().matchedOptionValue(AT, ""), AT),
+                FIRST_MARGIN)
             : options.revision(REV);
     long until = options.revision(UNTIL);
     return options.has(REVERSE)
@@ -336,14 +339,18 @@ public record UndoCommand(BackendSource backends) implements Command {
         Printable.of(String.valueOf(failure.getMessage())) + "; the undo is incomplete", failure);
   }
 
-  private static long revisionAt(CairnClient client, Instant time) throws ToolException {
-    // The first request is slow, and its delay would move the time forward.
-    var _ = Inquiries.ask(client, new Question.Revision(0), Long.class);
-    long revision =
-        Inquiries.ask(
-            client,
-            new Question.Revision(Math.max(0, Duration.between(time, Instant.now()).toMillis())),
-            Long.class);
+  /**
+   * The member counts an age from the arrival of the request. The margin keeps that delay from
+   * selecting a later state.
+   */
+  private static long revisionAt(CairnClient client, Instant time, Duration margin)
+      throws ToolException {
+    Instant asked = Instant.now();
+    long ageMillis = Math.max(0, time.until(asked).plus(margin).toMillis());
+    long revision = Inquiries.ask(client, new Question.Revision(ageMillis), Long.class);
+    if (Instant.now().isAfter(asked.plus(margin))) {
+      return revisionAt(client, time, margin.multipliedBy(2));
+    }
     if (revision == RevisionClock.UNKNOWN) {
       throw new ToolException(
           "no member knows the revision of "

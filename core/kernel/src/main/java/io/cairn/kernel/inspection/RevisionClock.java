@@ -45,14 +45,15 @@ public final class RevisionClock {
     }
   }
 
-  /** A revision that was current {@code ageMillis} ago, or up to a second before that. */
+  /** A revision that was current {@code ageMillis} ago, or up to one tick before that. */
   public synchronized long revisionAt(long ageMillis) {
     long then = now() - ageMillis;
-    if (then < seconds.knownSinceMillis) {
+    Ring ring = then < fine.knownSinceMillis ? seconds : fine;
+    if (then < ring.knownSinceMillis) {
       return UNKNOWN;
     }
-    long unfinished = seconds.firstAbove(seconds.startMillis, then - SECOND_MILLIS);
-    return unfinished == seconds.count ? newestRevision : seconds.revisions[slot(unfinished)] - 1;
+    long unfinished = ring.firstAbove(ring.startMillis, then - ring.tickMillis);
+    return unfinished == ring.count ? newestRevision : ring.revisions[slot(unfinished)] - 1;
   }
 
   /** The age of a revision, which may be up to a second too high. */

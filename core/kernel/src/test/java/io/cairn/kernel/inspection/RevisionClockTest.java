@@ -26,8 +26,8 @@ final class RevisionClockTest {
     clock.reached(14);
     time.passMillis(2000);
 
-    assertThat(LongStream.of(12_001, 12_000, 6900, 6000, 2001, 0).map(clock::revisionAt))
-        .containsExactly(RevisionClock.UNKNOWN, 10L, 10L, 13L, 13L, 14L);
+    assertThat(LongStream.of(12_001, 12_000, 7001, 6900, 6400, 2001, 0).map(clock::revisionAt))
+        .containsExactly(RevisionClock.UNKNOWN, 10L, 10L, 11L, 13L, 13L, 14L);
     assertThat(LongStream.rangeClosed(10, 15).map(clock::ageMillis))
         .containsExactly(RevisionClock.UNKNOWN, 7000L, 6500L, 6500L, 2000L, RevisionClock.UNKNOWN);
   }
@@ -40,7 +40,7 @@ final class RevisionClockTest {
     }
 
     assertThat(clock.ageMillis(11)).isEqualTo(RevisionClock.UNKNOWN);
-    assertThat(clock.revisionAt(1000L * RevisionClock.TICKS_MAX + 1))
+    assertThat(clock.revisionAt(1000L * (RevisionClock.TICKS_MAX + 1)))
         .isEqualTo(RevisionClock.UNKNOWN);
     assertThat(clock.revisionAt(1000L * RevisionClock.TICKS_MAX)).isEqualTo(11);
   }
@@ -58,6 +58,8 @@ final class RevisionClockTest {
 
     for (int revision = 11; revision <= last; revision++) {
       assertThat(times.ageMillis(revision)).isEqualTo(100L * (last - revision));
+      assertThat(clock.revisionAt(100L * (last - revision) + 50))
+          .isBetween(revision - 11L, revision - 1L);
       bursts.add(revision, () -> Bytes.EMPTY);
     }
 

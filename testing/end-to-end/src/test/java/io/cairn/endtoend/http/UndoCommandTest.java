@@ -3,9 +3,12 @@ package io.cairn.endtoend.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.endtoend.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +46,20 @@ final class UndoCommandTest extends UndoRules {
     undo("--deleted " + accident).follow("such a mark").follow("To write").succeeded();
 
     assertThat(keys()).isEqualTo(Map.of(RELEASE, ALIVE, "other", "newer"));
+  }
+
+  @Test
+  void timeJustBeforeAChangeTakesItBack() throws Exception {
+    Eventually.holds(
+        "the member knows the times of the last seconds",
+        Duration.ofMinutes(1),
+        () -> undo("--at " + Instant.now().minusSeconds(5)).exitCode() == 0);
+    Instant before = Instant.now();
+    put("accident", "key");
+
+    undo("--remove-new --at " + before).follow("To write").succeeded();
+
+    assertThat(keys()).isEmpty();
   }
 
   @Test
