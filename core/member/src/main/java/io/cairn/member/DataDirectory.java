@@ -316,14 +316,15 @@ final class DataDirectory {
       case REFUSE_UNLISTED_SURVIVOR ->
           throw new StartRefusal(
               "--force-new-cluster needs a member of the cluster, but this one's log does not list"
-                  + " it; use the option on another member, or restore a backup");
+                  + " it; use the option on another member, restore a backup, or omit the option if"
+                  + " the cluster works");
       case REFUSE_SEPARATE_SURVIVOR ->
           throw force.refuse(
               "this member had never served, and the members at %s ran another cluster. To join them, add it with 'etcdctl member add', and empty its data directory. To keep its data instead, stop them, empty theirs, and start them only after this one"
                   .formatted(foundersElsewhere));
       case REFUSE_UNFINISHED_REJOIN ->
           throw new StartRefusal(
-              "--force-new-cluster finds no data, because this member has not finished a rejoin. Use another member if one is left. To continue with its former data, move '%1$s/member' away, and put '%1$s/%2$s' in its place"
+              "--force-new-cluster finds no data, because this member has not finished a rejoin. Use another member if one is left, or omit the option if the cluster works. To continue with its former data, move '%1$s/member' away, and put '%1$s/%2$s' in its place"
                   .formatted(volume.path(), repairs.findKeptMember().orElseThrow()));
     }
   }
