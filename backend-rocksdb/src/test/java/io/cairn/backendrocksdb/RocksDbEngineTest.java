@@ -89,7 +89,7 @@ final class RocksDbEngineTest {
         .isInstanceOf(StorageException.Failed.class);
     assertThat(RocksDbFailures.of("write", directory, failure("Corruption", "None", "a")))
         .isInstanceOf(StorageException.Damaged.class)
-        .hasMessageContaining("restore the member");
+        .hasMessageContaining("restore a backup");
     assertThat(RocksDbFailures.of("write", directory, new RocksDBException("no status")))
         .isInstanceOf(StorageException.Failed.class);
   }
