@@ -198,9 +198,12 @@ async function follow(subject, options, place, signal) {
   }
   signal.removeEventListener('abort', goesOn);
   const {failure} = state;
+  // Each pass reads the former keys from the history again.
+  const canContinue = failure && !failure.includes('has been compacted');
+  const advice = canContinue ? 'The outcome of the last writes may be unknown. Continuing finds it out.' : 'The undo is incomplete.';
   return [outcomes(`${STATES[state.state]}: ${titleOf(options)}`, state,
-    failure && el('p', {class: 'bad'}, `${explain({message: failure})}. The outcome of the last writes may be unknown. Continuing finds it out.`), [
-      failure && button('Continue', () => start(subject, options), {class: 'main'}),
+    failure && el('p', {class: 'bad'}, `${explain({message: failure})}. ${advice}`), [
+      canContinue ? button('Continue', () => start(subject, options), {class: 'main'}) : null,
       button('Undo this', () => go(addressOf('undo', subject, reversalOf(options)))),
     ])];
 }

@@ -322,21 +322,16 @@ public record UndoCommand(BackendSource backends) implements Command {
 
   private static ToolException incomplete(
       ToolException failure, Planner.Plan plan, UndoOptions options) {
-    // The usual remedy for a full store would destroy the keys that are to return.
-    if (!options.has(BACKUP, ARCHIVE)
-        && (failure.refusal() instanceof Reason.NoSpace
-            || failure.refusal() instanceof Reason.IndexFull)) {
-      return new ToolException(
-          "the store is full, and a compaction would discard the former keys. First run 'cairnutl"
-              + " snapshot save FILE' with one member in --endpoints. When that has succeeded, free"
-              + " space, and "
-              + (options.has(DELETED)
-                  ? "continue with: --backup FILE"
-                  : "preview again with: --backup FILE --rev " + plan.revision()),
-          failure);
-    }
+    String nextStep =
+        options.has(DELETED)
+            ? "continue with: --backup FILE"
+            : "preview again with: --backup FILE --rev " + plan.revision();
     return new ToolException(
-        Printable.of(String.valueOf(failure.getMessage())) + "; the undo is incomplete", failure);
+        Undo.adviceIfFull(failure, nextStep)
+            .filter(_ -> !options.has(BACKUP, ARCHIVE))
+            .orElse(
+                Printable.of(String.valueOf(failure.getMessage())) + "; the undo is incomplete"),
+        failure);
   }
 
   /**

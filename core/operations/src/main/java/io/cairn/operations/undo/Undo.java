@@ -65,6 +65,23 @@ public final class Undo {
     flush();
   }
 
+  /**
+   * The usual remedy for a full store would destroy the keys that are to return.
+   *
+   * @param nextStep how to go on with the backup
+   * @return the advice, or nothing if the failure has another cause
+   */
+  public static Optional<String> adviceIfFull(ToolException failure, String nextStep) {
+    return failure.refusal() instanceof Reason.NoSpace
+            || failure.refusal() instanceof Reason.IndexFull
+        ? Optional.of(
+            "the undo is incomplete, because the store is full. A compaction would discard the"
+                + " former keys, so first run 'cairnutl snapshot save FILE' with one member in"
+                + " --endpoints. When that has succeeded, free space, and "
+                + nextStep)
+        : Optional.empty();
+  }
+
   public Revisions revisions() {
     return revisions;
   }

@@ -104,6 +104,10 @@ final class UndoJob {
       undo = running;
       try {
         running.run(plan);
+      } catch (ToolException e) {
+        throw Undo.adviceIfFull(e, "run cairnutl undo with --backup FILE")
+            .map(ToolException::new)
+            .orElse(e);
       } finally {
         if (record != null) {
           record.save();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.endtoend.Concurrent;
 import io.cairn.endtoend.Eventually;
+import io.cairn.spi.store.Refusal;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -48,6 +49,20 @@ final class ConsoleUndoIT extends UndoRules {
     browser.click("button", "Show more (10)");
 
     assertThat(browser.text()).contains("key38");
+  }
+
+  @Test
+  void runThatHasLostItsHistoryCannotBeContinued() throws Exception {
+    put("x", "key");
+    previewDeletions(Long.toString(delete("")), "");
+    faults.set(_ -> {
+      throw Refusal.INTERNAL.because("interrupted");
+    });
+    assertThat(write()).contains("Continue");
+    faults.clear();
+    store.compact(put("x", "other"));
+
+    assertThat(resume()).contains("has been compacted", "--backup").doesNotContain("Continu");
   }
 
   @Override

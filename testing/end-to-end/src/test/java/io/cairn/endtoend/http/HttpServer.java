@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.cairn.distribution.Distribution;
 import io.cairn.distribution.EmbeddedServer;
 import io.cairn.distribution.standard.StandardDistribution;
+import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
@@ -75,6 +76,11 @@ final class HttpServer implements AutoCloseable {
   void putLocally(String key, String value) {
     var put = PutRequest.of(Bytes.utf8(key), Bytes.utf8(value));
     var _ = store().kv().put(Caller.LOCAL, put).toCompletableFuture().join();
+  }
+
+  void setQuotaAlarm(Alarm.Action action) {
+    var alarm = new Alarm(1, Alarm.Kind.NOSPACE);
+    var _ = store().maintenance().alarm(Caller.LOCAL, action, alarm).toCompletableFuture().join();
   }
 
   /** Adds a user who has a role of the same name. */

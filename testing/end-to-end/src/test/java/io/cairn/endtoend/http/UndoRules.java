@@ -8,6 +8,7 @@ import io.cairn.client.Entry;
 import io.cairn.client.Keys;
 import io.cairn.client.Lease;
 import io.cairn.distribution.standard.StandardDistribution;
+import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Operation;
@@ -364,6 +365,18 @@ abstract class UndoRules {
     write();
 
     assertThat(keys()).containsOnlyKeys("routes/0", "routes/9");
+  }
+
+  @Test
+  void fullStoreIsToBeSavedBeforeItIsCompacted() throws Exception {
+    fill();
+    previewAccident();
+    server.setQuotaAlarm(Alarm.Action.ACTIVATE);
+    try {
+      assertThat(write()).contains("cairnutl snapshot save", "--backup FILE");
+    } finally {
+      server.setQuotaAlarm(Alarm.Action.DEACTIVATE);
+    }
   }
 
   /** Returns the revision of the accident, which three intended changes follow. */
