@@ -37,12 +37,12 @@ jobs:
               "soak tools seeds races",
               "soak tools repetitions floods",
               "soak tools planted watchers",
-              "soak tools small outages",
+              "soak tools installed outages",
               "soak tools recipes loads numbered",
               "soak arm64",
               "soak guest"
             ]'
-            || (inputs.part == 'nightly' || github.event_name == 'schedule') && '["soak nightly", "soak tools tagged"]'
+            || (inputs.part == 'nightly' || github.event_name == 'schedule') && '["soak nightly", "soak tools tagged", "soak tools installed"]'
             || '["run verify", "run tools slow installed", "run tools lint integration"]'
           ) }}
     container:

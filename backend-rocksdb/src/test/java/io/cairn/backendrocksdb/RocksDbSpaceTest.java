@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksDBException;
 
 /** Space returns without {@code reclaim}, in bounded steps. With this memory, a step has 4 MiB. */
-@Tag("slow")
+@Tag("soak")
 final class RocksDbSpaceTest {
   private static final Table TABLE = new Table("records", Table.KeyOrder.ASCENDING);
   private static final int RECORDS = 20_000;

@@ -49,7 +49,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** Plants the flaws that only an exploration shows. The tests need strace. */
-@Tag("slow")
+@Tag("soak")
 final class ExplorerTest {
   private static final long SEED = 1;
 
@@ -112,7 +112,6 @@ final class ExplorerTest {
 
   @ParameterizedTest
   @FieldSource("SHRUNK")
-  @Tag("soak")
   void failureShrinksToATestThatFailsOnlyWithTheFlaw(Row row) throws Exception {
     System.setProperty("cairn.shrink.seconds", "300");
 
@@ -130,7 +129,6 @@ final class ExplorerTest {
   }
 
   @Test
-  @Tag("soak")
   void shrinkingFindsTheThresholdOfALength() {
     System.setProperty("cairn.shrink.seconds", "300");
 

@@ -86,6 +86,7 @@ final class EtcdVerdictsTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("soak")
   void chainsGetTheVerdictsOfEtcd() throws Exception {
     if (!ETCD.isEmpty()) {
       recordChainVerdicts(Path.of(ETCD));

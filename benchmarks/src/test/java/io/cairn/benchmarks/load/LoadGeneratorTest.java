@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests against a grpc-java server, which has an independent HTTP/2 implementation. */
-@Tag("slow")
+@Tag("soak")
 final class LoadGeneratorTest {
   /** Accepts calls and never responds. */
   private static final ServerInterceptor SILENT =

@@ -83,6 +83,7 @@ final class RunnerTest {
   }
 
   @Test
+  @Tag("soak")
   void aWrongBackendInAJarEndsWithOneAndItsRule() throws IOException {
     Path jar = JarOfBackend.write(directory.resolve("wrong.jar"), "S3_DELETIONS_GO_FIRST");
     Path json = directory.resolve("report.json");

@@ -12,9 +12,11 @@ import io.cairn.consensuspostgres.journal.Journal;
 import java.util.SimpleTimeZone;
 import java.util.TimeZone;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a member concludes from a server's settings and replication clients. */
+@Tag("soak")
 final class ServerCheckIT {
   private static final String OPTION = "--postgres-allow-async-standbys";
 

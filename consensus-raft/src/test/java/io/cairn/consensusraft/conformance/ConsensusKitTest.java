@@ -31,7 +31,7 @@ final class ConsensusKitTest {
   /** Other rules may fail too: a call that is never answered times out in every test. */
   @ParameterizedTest(name = "-Dcairn.flaws={0}")
   @MethodSource("io.cairn.consensusraft.conformance.Flaw#ofThisRun")
-  @Tag("slow")
+  @Tag("soak")
   void flawFailsItsRule(Flaw flaw) {
     Report report =
         new ConsensusKit()

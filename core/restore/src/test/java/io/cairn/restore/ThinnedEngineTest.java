@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Scattered deletions leave gaps in the pages of a B-tree, which a reclaim closes. */
-@Tag("slow")
+@Tag("soak")
 final class ThinnedEngineTest {
   private static final Table TABLE = new Table("records", Table.KeyOrder.ASCENDING);
   private static final int BYTES = 10 << 20;

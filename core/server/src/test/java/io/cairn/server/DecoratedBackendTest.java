@@ -68,6 +68,7 @@ final class DecoratedBackendTest {
   }
 
   @Test
+  @Tag("soak")
   void migrationAddsAndRemovesADecorator() throws Exception {
     write("sqlite");
 

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A whole server that accepts the tokens of an OpenID Connect issuer. */
-@Tag("slow")
+@Tag("soak")
 final class IssuerServerTest {
   private static final long SECONDS_MAX = 60;
   private static final String ISSUER = "https://login.example";

@@ -149,6 +149,7 @@ final class SecondStoreTest {
         "--initial-cluster-state=existing",
         "--auto-rejoin"
       })
+  @Tag("soak")
   void emptyFoundersJoinARestoredOne(String option) throws Exception {
     String all = cluster(0, 1, 2);
     Path log = directory.resolve("log");

@@ -262,6 +262,7 @@ final class TlsServersTest {
    * the rotation.
    */
   @Test
+  @Tag("soak")
   void membersLiveThroughTheExchangeOfTheirAuthority() throws Exception {
     CertificateAuthority former = CertificateAuthority.create("former", 2);
     CertificateAuthority next = CertificateAuthority.create("next", 2);

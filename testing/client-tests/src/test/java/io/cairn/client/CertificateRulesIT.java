@@ -10,10 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Server certificates on which Go and the JDK disagree. */
+@Tag("soak")
 final class CertificateRulesIT {
   @TempDir Path directory;
 

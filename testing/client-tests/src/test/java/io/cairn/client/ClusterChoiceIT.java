@@ -8,10 +8,12 @@ import io.cairn.distribution.EmbeddedServer;
 import io.cairn.distribution.StartException;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a client does if its endpoints belong to different clusters. */
+@Tag("soak")
 final class ClusterChoiceIT {
   private final String ownUrl = RemoteSuite.freeUrl();
   private final String otherUrl = RemoteSuite.freeUrl();

@@ -5,8 +5,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 /** HAProxy allows 100 streams on a connection. */
+@Tag("soak")
 final class HaproxyApiIT extends ProxySuite implements MemberContract {
   @Override
   List<String> command(Path directory, String front, String back) throws IOException {

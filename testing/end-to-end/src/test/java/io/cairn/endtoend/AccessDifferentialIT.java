@@ -25,12 +25,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Cairn responds to random requests of different users as etcd 3.7 does. */
 @Concurrent
+@Tag("soak")
 final class AccessDifferentialIT {
   private static final int REQUESTS = 4_000;
 

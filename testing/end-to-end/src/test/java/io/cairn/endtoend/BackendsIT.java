@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The server on each of its storage backends. */
 @Concurrent
+@Tag("soak")
 final class BackendsIT {
   private static final List<String> BACKENDS = List.of("lmdb", "memory", "rocksdb", "sqlite");
 
@@ -38,7 +39,6 @@ final class BackendsIT {
   @TempDir Path scratch;
 
   @Test
-  @Tag("soak")
   void equalHistoriesGiveEqualAnswersAndHashesOnEveryBackend() throws Exception {
     Map<String, List<String>> seen = new LinkedHashMap<>();
     // All backends run concurrently, because each has a single client that mostly waits.
@@ -95,7 +95,6 @@ final class BackendsIT {
   }
 
   @Test
-  @Tag("soak")
   void thirdPartyBackendIsLoaded() throws Exception {
     ByteString key = ByteString.copyFromUtf8("greeting");
     Path plugins = Files.createDirectory(scratch.resolve("plugins"));

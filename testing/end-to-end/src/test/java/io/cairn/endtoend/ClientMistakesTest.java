@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * An invalid request gets the same response as from etcd, and affects neither service nor the log.
  */
-@Tag("slow")
+@Tag("soak")
 final class ClientMistakesTest {
   private static final int MEBIBYTE = 1 << 20;
   private static final int MILLIS_MAX = 30_000;

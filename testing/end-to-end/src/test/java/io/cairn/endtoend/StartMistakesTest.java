@@ -89,6 +89,7 @@ final class StartMistakesTest {
   }
 
   @Test
+  @Tag("soak")
   void directoryKeepsItsBackendWithoutTheOption() throws Exception {
     try (ServerProcess server =
         ServerProcess.start(ServerProcess.Kind.CAIRN, scratch, "--backend", "lmdb")) {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two members of one cluster whose plugins differ. */
-@Tag("slow")
+@Tag("soak")
 final class DifferentPluginsTest {
   @TempDir Path directory;
   private final List<String> peers =

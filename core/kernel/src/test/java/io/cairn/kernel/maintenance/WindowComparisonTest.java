@@ -61,7 +61,7 @@ final class WindowComparisonTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 3, 4, KEYS - 1})
-  @Tag("slow")
+  @Tag("soak")
   void wrongRecordIsFoundAtEitherEndOfAWindow(int key) {
     KernelCluster.falsify(third, "k" + key);
 
@@ -99,7 +99,7 @@ final class WindowComparisonTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("soak")
   void idleStoreIsComparedAgainAfterAnHour() {
     pass(PASS_MINUTES);
     KernelCluster.falsify(leader, "k0");

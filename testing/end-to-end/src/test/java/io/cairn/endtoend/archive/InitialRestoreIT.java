@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ final class InitialRestoreIT {
   @TempDir Path directory;
 
   @Test
+  @Tag("soak")
   void fileIsRestoredOnceForEachId() throws Exception {
     Path file = Files.writeString(directory.resolve("backup.db"), "not a backup");
     String restore = "--initial-restore=" + file;

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * login. The tool can resolve no host name, and the proxy leads only to this test's server.
  */
 @Concurrent
+@Tag("soak")
 final class S3EnvironmentIT {
   private static final String ROLE =
       """

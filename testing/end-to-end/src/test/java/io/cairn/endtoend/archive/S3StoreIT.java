@@ -88,6 +88,7 @@ final class S3StoreIT extends ArchiveConformance {
   }
 
   @Test
+  @Tag("soak")
   void toolTrustsTheCasOfTheSystem() throws Exception {
     List<String> command =
         Stream.concat(
@@ -118,6 +119,7 @@ final class S3StoreIT extends ArchiveConformance {
         "a&b=c;d",
         "back%5Cslash"
       })
+  @Tag("soak")
   void objectUnderAnOddPrefixIsListedAndRead(String prefix) throws IOException {
     List<String> names = new ArrayList<>();
     try (ObjectStore writer = server.open(ROOT + prefix, server.credentials("writer", "secret"));

@@ -30,6 +30,7 @@ import java.util.concurrent.FutureTask;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A cluster under load is killed and restored from its archive in S3. The properties {@code
  * cairn.archive.keys} and {@code cairn.archive.loss.millis} set the size and the accepted loss.
  */
+@Tag("soak")
 final class ArchiveIT {
   private static final int KEYS = Integer.getInteger("cairn.archive.keys", 3_000);
 

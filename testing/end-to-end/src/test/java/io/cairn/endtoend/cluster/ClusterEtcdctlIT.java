@@ -12,6 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -112,6 +113,7 @@ final class ClusterEtcdctlIT {
   }
 
   @Test
+  @Tag("soak")
   void backupIsMadeByAFollower(@TempDir Path folder) throws Exception {
     for (int i = 0; i < 200; i++) {
       Cluster.fill(cluster.leader(), 1);

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Leases outlive the leader that granted them. They expire eventually, but never early. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("soak")
 final class ClusterLeaseIT {
   private static final int TTL = 5;
   private static final long KEEP_ALIVE_SECONDS_MAX = 3;
@@ -75,7 +76,6 @@ final class ClusterLeaseIT {
 
   /** Every later leader must honour the TTL in a keep-alive response. */
   @Test
-  @Tag("soak")
   void leaseThatIsKeptAliveOutlivesLeadersAndThenEnds() throws Exception {
     String key = "kept";
     long lease = cluster.leader().client().grant(TTL);

@@ -7,10 +7,12 @@ import io.cairn.conformancetests.protocol.ProtocolExamination;
 import io.cairn.conformancetests.report.Report;
 import io.cairn.endtoend.ProtocolIT;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the protocol kit against a cluster, using its three members in turn. */
+@Tag("soak")
 final class ClusterProtocolIT {
   @TempDir Path folder;
 

@@ -76,6 +76,7 @@ final class FailoverIT {
   }
 
   @Test
+  @Tag("soak")
   void leaderThatIsStoppedHandsOverFirst() throws Exception {
     List<Duration> outages = new ArrayList<>();
     List<Duration> ends = new ArrayList<>();

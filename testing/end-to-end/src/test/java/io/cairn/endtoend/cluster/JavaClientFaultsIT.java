@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The Java API keeps its promises while members fail, tokens expire and history is compacted.
  * {@code -Dcairn.server=etcd} runs the same against etcd.
  */
+@Tag("soak")
 final class JavaClientFaultsIT {
   @TempDir Path folder;
 
@@ -41,13 +42,11 @@ final class JavaClientFaultsIT {
   private final Map<ClusterMember, CairnClient> bound = new LinkedHashMap<>();
 
   @Test
-  @Tag("soak")
   void outcomesMirrorsAndLocksStayTrue() throws Exception {
     run(1);
   }
 
   @Test
-  @Tag("soak")
   void outcomesMirrorsAndLocksStayTrueForLong() throws Exception {
     run(8);
   }

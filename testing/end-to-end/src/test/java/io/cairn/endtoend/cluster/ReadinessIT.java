@@ -22,12 +22,14 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * If {@code /readyz} succeeds on a member, a load balancer can safely send requests to that member.
  */
+@Tag("soak")
 final class ReadinessIT {
   private static final Duration PROBE_MAX = Duration.ofSeconds(1);
   private static final long REQUEST_MILLIS_MAX = 7_000;

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * every member must have the same keys, revisions and leases as before.
  */
 @Concurrent
+@Tag("soak")
 final class RemediesIT {
   private static final String ROCKSDB = "--backend=rocksdb";
 
@@ -75,7 +76,6 @@ final class RemediesIT {
   }
 
   @Test
-  @Tag("soak")
   void operatorKeepsTheDataOfACluster() throws Exception {
     try (Cluster cluster = Cluster.start("remedies", 3, folder, ROCKSDB)) {
       fill(cluster.leader());
@@ -91,7 +91,6 @@ final class RemediesIT {
   }
 
   @Test
-  @Tag("soak")
   void membersRejoinAForcedSurvivorAndTheirOwnLogDirectory() throws Exception {
     try (Cluster cluster =
         Cluster.prepare(

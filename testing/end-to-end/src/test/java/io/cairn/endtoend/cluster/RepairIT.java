@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>The properties {@code cairn.repair.rounds}, {@code cairn.repair.megabytes} and {@code
  * cairn.repair.backend} make the run larger. {@code cairn.repair.damage} selects kinds of damage.
  */
+@Tag("soak")
 final class RepairIT {
   private static final List<String> BACKENDS = List.of("rocksdb", "lmdb", "sqlite");
   private static final int MEGABYTES = Integer.getInteger("cairn.repair.megabytes", 1);

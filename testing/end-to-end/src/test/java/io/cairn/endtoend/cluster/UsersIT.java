@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cairn.endtoend.Etcdctl;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Manages users and roles with etcdctl, from adding the first user to disabling authentication. */
+@Tag("soak")
 final class UsersIT {
   @TempDir Path folder;
 

@@ -92,6 +92,7 @@ final class EveryDoorIT {
 
   /** The manifest is the chart with the source {@code secret}. */
   @Test
+  @Tag("soak")
   void manifest() throws Exception {
     String text = Files.readString(Path.of("../../docs/kubernetes/cairn.yaml"));
     String member =
@@ -111,6 +112,7 @@ final class EveryDoorIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"generated", "cert-manager"})
+  @Tag("soak")
   void chart(String source) throws Exception {
     String values = "--set=replicas=1,tls.clients={root,shop},tls.source=" + source;
     Node objects = Node.objects(new Helm(directory).run("template", "cairn", Helm.CHART, values));

@@ -23,10 +23,12 @@ import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Even with one CA for both ports, a client does not pass as a member. */
+@Tag("soak")
 final class PeerPortIT {
   private static final long UNLISTED_ID = 7;
   private static final Path LAUNCHER = ServerProcess.launcher();

@@ -22,11 +22,13 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The system's buffers count toward the limit of a container, but not as resident memory. */
 @FullyOptimized
+@Tag("soak")
 final class SocketBuffersIT {
   private static final int VALUE_BYTES = 1_400_000;
   private static final String GET = "GET /kv/large HTTP/1.1\r\nHost: localhost\r\n\r\n";

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,7 @@ final class FrozenDataIT {
   }
 
   @Test
+  @Tag("soak")
   void directoriesWithoutAPeerKeyAgreeOnOne() throws Exception {
     try (Site site = new Site(ServerProcess.launcher(), directory)) {
       new FrozenRelease("R8").unpack("raft", site);
@@ -92,6 +94,7 @@ final class FrozenDataIT {
 
   @ParameterizedTest
   @MethodSource("releases")
+  @Tag("soak")
   void schemaServesMembersWithAndWithoutADirectory(FrozenRelease release) throws Exception {
     try (PostgresServer database = PostgresServer.start();
         Site site = new Site(ServerProcess.launcher(), directory)) {

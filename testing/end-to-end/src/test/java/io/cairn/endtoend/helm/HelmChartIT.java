@@ -175,6 +175,7 @@ final class HelmChartIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"plain", "raft", "postgres", "operators", "issuer"})
+  @Tag("soak")
   void upgradeFromTheLatestReleaseChangesNoObject(String variant) throws Exception {
     Path chart = PreviousRelease.sources().resolve("distribution/helm/cairn");
     String values = "--values=" + chart.resolve("ci/" + variant + "-values.yaml");
@@ -205,6 +206,7 @@ final class HelmChartIT {
   }
 
   @Test
+  @Tag("soak")
   void existingVolumesKeepTheirHistoryBackendAndSize() throws Exception {
     api.request(
         "POST",
@@ -272,6 +274,7 @@ final class HelmChartIT {
   }
 
   @Test
+  @Tag("soak")
   void onlyAChangedCertificateIsIssuedAgainAndNeverTheCa() throws Exception {
     Node before = install("ca");
 

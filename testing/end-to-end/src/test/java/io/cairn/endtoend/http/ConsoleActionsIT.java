@@ -44,6 +44,7 @@ final class ConsoleActionsIT {
   }
 
   @Test
+  @Tag("soak")
   void foldersShowTheirKeysAndAreRanked() throws Exception {
     var _ = server.put("/kv//app/big/1", "x".repeat(1014));
     var _ = server.put("/kv//app/big/2", "x".repeat(1014));
@@ -61,6 +62,7 @@ final class ConsoleActionsIT {
   }
 
   @Test
+  @Tag("soak")
   void folderIsDeletedOnlyAfterItsNameIsTyped() throws Exception {
     for (String key : new String[] {"old/a", "old/b/c", "old", "old0"}) {
       var _ = server.put("/kv/" + key, "x");
@@ -226,6 +228,7 @@ final class ConsoleActionsIT {
   }
 
   @Test
+  @Tag("soak")
   void everyPageFitsATelephone() throws Exception {
     var _ = server.put("/kv/phone/" + "long-name".repeat(20), "the chosen value");
     browser.emulateScreen(360, 740);
@@ -257,6 +260,7 @@ final class ConsoleActionsIT {
   }
 
   @Test
+  @Tag("soak")
   void userSeesAndCountsOnlyWhatItsRolesPermit(@TempDir Path directory) throws Exception {
     try (HttpServer closed = HttpServer.start(directory, "--bcrypt-cost=4")) {
       for (String key :

@@ -62,6 +62,7 @@ final class ConsoleCurrencyIT {
   }
 
   @Test
+  @Tag("soak")
   void cacheKeepsNoValueOfAReplacedStoreOrOfAnEmptyKey(@TempDir Path directory) throws Exception {
     String address = "--listen-client-urls=http://127.0.0.1:" + FreePorts.next();
     for (String value : List.of("first", "second")) {
@@ -118,6 +119,7 @@ final class ConsoleCurrencyIT {
   }
 
   @Test
+  @Tag("soak")
   void changedKeyIsMarkedAndEditedFromItsCurrentValue() throws Exception {
     store.put("moving", "old");
     browser.open(server.console("keys/moving"));
@@ -168,6 +170,7 @@ final class ConsoleCurrencyIT {
   }
 
   @Test
+  @Tag("soak")
   void folderIsDeletedWithTheKeysThatItsDialogHasCounted() throws Exception {
     store.put("growing/1", "x");
     browser.open(server.console("keys/growing%2F"));
@@ -207,6 +210,7 @@ final class ConsoleCurrencyIT {
   }
 
   @Test
+  @Tag("soak")
   void transactionAsksBeforeItRemovesALeaseAndNamesItsBranch() throws Exception {
     try (Lease lease = store.lease(TTL)) {
       store.put("leased", "old", lease);
@@ -228,6 +232,7 @@ final class ConsoleCurrencyIT {
   }
 
   @Test
+  @Tag("soak")
   void reversalIsTakenBackAndEachRunKeepsItsResult() throws Exception {
     store.put("twice/a", "kept");
     long deletion = store.put("twice/b", "x") + 1;
@@ -253,6 +258,7 @@ final class ConsoleCurrencyIT {
   }
 
   @Test
+  @Tag("soak")
   void undoAcceptsWhatItPrintsAndKeepsEveryDigit(@TempDir Path directory) throws Exception {
     String[] options = {
       "--backend=sqlite", "--force-new-cluster", "--raise-revision-by=100000000000000"
@@ -295,6 +301,7 @@ final class ConsoleCurrencyIT {
   }
 
   @Test
+  @Tag("soak")
   void userManagesItsOwnLeasesAndWritesWhereItMayNotRead(@TempDir Path directory) throws Exception {
     String user = "u".repeat(80) + " ";
     try (HttpServer closed = HttpServer.start(directory, "--bcrypt-cost=4");

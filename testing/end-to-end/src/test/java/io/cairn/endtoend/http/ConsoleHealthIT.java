@@ -156,6 +156,7 @@ final class ConsoleHealthIT {
   }
 
   @Test
+  @Tag("soak")
   void loginPageNamesTheMembersThatAreDown(@TempDir Path directory) throws Exception {
     try (TestCluster cluster = TestCluster.start(directory)) {
       EmbeddedServer first = cluster.members().getFirst();
@@ -178,6 +179,7 @@ final class ConsoleHealthIT {
 
   /** This happens through a port forward. The members refuse the origin of its address. */
   @Test
+  @Tag("soak")
   void memberThatOnlyTheBrowserCannotReachIsNotDown(@TempDir Path directory) throws Exception {
     try (TestCluster cluster = TestCluster.start(directory);
         TcpRelay forward =
@@ -202,6 +204,7 @@ final class ConsoleHealthIT {
 
   /** A second server's version is the foreign page, because no security policy restricts it. */
   @Test
+  @Tag("soak")
   void pageOfAnotherOriginNeitherReadsNorWrites(@TempDir Path directory) throws Exception {
     try (HttpServer server = HttpServer.start(directory.resolve("store"));
         HttpServer other = HttpServer.start(directory.resolve("page"))) {
@@ -267,6 +270,7 @@ final class ConsoleHealthIT {
   }
 
   @Test
+  @Tag("soak")
   void refusedPrefixIsNamedAsText(@TempDir Path directory) throws Exception {
     try (HttpServer server =
         HttpServer.start(
@@ -298,6 +302,7 @@ final class ConsoleHealthIT {
   }
 
   @Test
+  @Tag("soak")
   void fenceOfAMigrationIsNotTakenForCorruption(@TempDir Path directory) throws Exception {
     try (HttpServer server = HttpServer.start(directory)) {
       server.post(
@@ -331,6 +336,7 @@ final class ConsoleHealthIT {
   }
 
   @Test
+  @Tag("soak")
   void certificateThatIsAboutToExpireIsNamed(@TempDir Path directory) throws Exception {
     Path certificate = directory.resolve("peer.crt");
     Path key = directory.resolve("peer.key");

@@ -99,6 +99,7 @@ final class ConsoleIT {
   }
 
   @Test
+  @Tag("soak")
   void textIsKeptUntilItCanBeSaved() throws Exception {
     browser.open(console + "#keys");
     browser.click("button", "New key");
@@ -126,6 +127,7 @@ final class ConsoleIT {
   }
 
   @Test
+  @Tag("soak")
   void textIsNotLostByMistake() throws Exception {
     var _ = server.put("/kv/taken", "theirs");
     browser.open(console + "#cluster");
@@ -150,6 +152,7 @@ final class ConsoleIT {
 
   /** Unlike keys, values have no escapes: backslashes and line breaks are stored literally. */
   @Test
+  @Tag("soak")
   void transactionStoresValuesAsTheyAreTyped() throws Exception {
     browser.open(console + "#transaction");
     var _ =
@@ -172,6 +175,7 @@ final class ConsoleIT {
 
   /** Saving changes only the text that the user edited, even if the key contains a line break. */
   @Test
+  @Tag("soak")
   void editChangesNothingElse() throws Exception {
     String value = "\ufeffone\r\ntwo\nthree\rfour\n";
     put(server, Bytes.utf8("odd/line\nend"), Bytes.utf8(value));
@@ -197,6 +201,7 @@ final class ConsoleIT {
   }
 
   @Test
+  @Tag("soak")
   void longKeysAndTextsAreShown() throws Exception {
     String key = "k".repeat(30_000);
     put(server, Bytes.utf8("long/" + key), Bytes.utf8("of a long key"));
@@ -214,6 +219,7 @@ final class ConsoleIT {
 
   /** The response for the first key arrives after the response for the second key. */
   @Test
+  @Tag("soak")
   void lateAnswerDoesNotReplaceAnotherKey() throws Exception {
     var _ = server.put("/kv/late/first", "slow");
     var _ = server.put("/kv/late/second", "quick");
@@ -287,6 +293,7 @@ final class ConsoleIT {
    * members.
    */
   @Test
+  @Tag("soak")
   void loginEndsWithTheMemberOfThePageOnly() throws Exception {
     browser.open(console);
 
@@ -348,6 +355,7 @@ final class ConsoleIT {
   }
 
   @Test
+  @Tag("soak")
   void valueIsShownInTheFormThatSuitsIt() throws Exception {
     for (String service : new String[] {"billing", "search", "web"}) {
       String value = "{\"name\":\"%s\",\"replicas\":3,\"ports\":[80,443]}".formatted(service);
@@ -373,6 +381,7 @@ final class ConsoleIT {
 
   /** The second connection meets a proxy that passes on no WebSockets. */
   @Test
+  @Tag("soak")
   void noChangeIsMissedWhileTheConnectionIsBroken() throws Exception {
     browser.open(console + "#keys");
     var _ =
@@ -404,6 +413,7 @@ final class ConsoleIT {
   }
 
   @Test
+  @Tag("soak")
   void pagesWithoutDataAreShown() throws Exception {
     for (String page : new String[] {"leases", "transaction"}) {
       browser.open(console + "#" + page);
@@ -413,6 +423,7 @@ final class ConsoleIT {
   }
 
   @Test
+  @Tag("soak")
   void keysAreReachedByTheKeyboard() throws Exception {
     for (String key : new String[] {"a", "b", "c"}) {
       var _ = server.put("/kv/keyboard/in/" + key, "value of " + key);

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The console does its main jobs wherever a member runs, and however the browser reaches it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Concurrent
+@Tag("soak")
 final class ConsoleSetupsIT {
   /** Does what the manual tells a user to do in the browser's settings. */
   private static final String IMPORT =
@@ -82,7 +83,6 @@ final class ConsoleSetupsIT {
   }
 
   @Test
-  @Tag("soak")
   void throughAPortForward(@TempDir Path directory) throws Exception {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     try (HttpServer server = HttpServer.start(directory);
@@ -100,7 +100,6 @@ final class ConsoleSetupsIT {
   }
 
   @Test
-  @Tag("soak")
   void onPostgres(@TempDir Path directory) throws Exception {
     try (PostgresServer database = PostgresServer.start();
         HttpServer server =
@@ -116,7 +115,6 @@ final class ConsoleSetupsIT {
   }
 
   @Test
-  @Tag("soak")
   void inFirefox(@TempDir Path directory) throws Exception {
     try (HttpServer server = HttpServer.start(directory, "--bcrypt-cost=4");
         Browser firefox = Browser.startFirefox(directory)) {

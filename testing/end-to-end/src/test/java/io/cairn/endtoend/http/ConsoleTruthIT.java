@@ -109,6 +109,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void doubleClickRunsATransactionOnce() throws Exception {
     var runs = new AtomicInteger();
     faults.set(_ -> runs.incrementAndGet());
@@ -141,6 +142,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void saveWithoutAResultHasAnUnknownOutcomeAndBlamesNobody() throws Exception {
     faults.set(request -> {
       faults.clear();
@@ -196,6 +198,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void confirmationCountsTheKeysThatALeaseHasAtThatMoment() throws Exception {
     try (Lease lease = store.lease(Duration.ofMinutes(10))) {
       String id = Long.toHexString(lease.id());
@@ -297,6 +300,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void watchGoesOnAfterACompactionAndNamesTheGap() throws Exception {
     long from = store.put("elsewhere", "1");
     store.put("elsewhere", "2");
@@ -368,6 +372,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void skipLinkMovesOnlyTheFocus() throws Exception {
     browser.open(server.console("keys/"));
     browser.awaitText("New key");
@@ -380,6 +385,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void dialogLeavesWithItsLoginAndReturnsOnlyToTheSameUser(@TempDir Path directory)
       throws Exception {
     try (HttpServer closed = startWithUsers(directory)) {
@@ -436,6 +442,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void logOutLeavesNoAddressAndNoValidToken(@TempDir Path directory) throws Exception {
     try (HttpServer closed = startWithUsers(directory)) {
       browser.open(closed.console("keys/secret"));
@@ -615,6 +622,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void pageThatIsBeingLeftDoesNotChangeTheNextAddress() throws Exception {
     browser.open(server.console("keys/"));
     browser.awaitText("New key");
@@ -631,6 +639,7 @@ final class ConsoleTruthIT {
   }
 
   @Test
+  @Tag("soak")
   void pausedWatchCountsWhatItHoldsBack() throws Exception {
     browser.open(server.console("changes/paused"));
     browser.awaitText("Waiting for changes");

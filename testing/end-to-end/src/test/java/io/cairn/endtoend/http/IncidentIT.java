@@ -207,6 +207,7 @@ final class IncidentIT {
   }
 
   @Test
+  @Tag("soak")
   void userLearnsAndWritesOnlyWhatItsRolesPermit() throws Exception {
     long before = store.put("/shop/\u001b[2J\u009b", "x");
     store.delete(Keys.prefix("/shop/"));
@@ -263,7 +264,7 @@ final class IncidentIT {
   void adviceForAFullStoreKeepsTheDeletedKeys() throws Exception {
     long before = store.put("/f/key", "x");
     store.delete("/f/key");
-    setQuotaAlarm(Alarm.Action.ACTIVATE);
+    server.setQuotaAlarm(Alarm.Action.ACTIVATE);
     String refusal;
     try {
       refusal = as("root", "undo /f/ --until now --apply --rev " + before, 1);
@@ -271,7 +272,7 @@ final class IncidentIT {
       run("snapshot save FILE");
       store.compact(before + 1);
     } finally {
-      setQuotaAlarm(Alarm.Action.DEACTIVATE);
+      server.setQuotaAlarm(Alarm.Action.DEACTIVATE);
     }
 
     run("undo /f/ --until now --apply " + advice(refusal));
@@ -283,16 +284,6 @@ final class IncidentIT {
   @Tag("soak")
   void timeBeforeTheStartIsRefused() throws Exception {
     assertThat(as("root", "undo / --at 2020-01-01T00:00Z", 1)).contains("no member knows", "--rev");
-  }
-
-  private void setQuotaAlarm(Alarm.Action action) {
-    var _ =
-        server
-            .store()
-            .maintenance()
-            .alarm(Caller.LOCAL, action, new Alarm(1, Alarm.Kind.NOSPACE))
-            .toCompletableFuture()
-            .join();
   }
 
   private Map<String, String> keys(String prefix) {

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * excludes.
  */
 @Concurrent
+@Tag("soak")
 final class SmallClassPathIT {
   private static final Pattern EXCLUDED =
       Pattern.compile("(?s)<exclusion>.*?<artifactId>(.*?)</artifactId>");

@@ -7,11 +7,13 @@ import io.cairn.endtoend.Concurrent;
 import io.cairn.endtoend.manual.ManualPage.Block;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Migrates a three-member cluster with users from etcd to Cairn, with the manual's commands. */
 @Concurrent
+@Tag("soak")
 final class MigrationIT {
   @TempDir Path folder;
 

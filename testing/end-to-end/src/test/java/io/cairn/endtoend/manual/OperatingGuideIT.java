@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * survivor.
  */
 @Concurrent
+@Tag("soak")
 final class OperatingGuideIT {
   /** Puts a key at the revision {@code $kept}, deletes it, and waits for the archive. */
   private static final String DELETION =

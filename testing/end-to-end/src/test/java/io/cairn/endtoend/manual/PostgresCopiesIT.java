@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of {@code postgres-recovery.md}, on a store that the first release has written. */
 @Concurrent
+@Tag("soak")
 final class PostgresCopiesIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
@@ -42,7 +43,6 @@ final class PostgresCopiesIT {
   PostgresCopiesIT() throws Exception {}
 
   @Test
-  @Tag("soak")
   void drillServesTheDumpAndLeavesTheOriginalAndItsArchiveAlone() throws Exception {
     Path archive = Files.createDirectory(directory.resolve("archive"));
     List<ManualPage.Block> drill = page.under("Run a drill");
@@ -79,7 +79,6 @@ final class PostgresCopiesIT {
   }
 
   @Test
-  @Tag("soak")
   void restoreKeepsTheDumpedKeysAndUsesNoRevisionTwice() throws Exception {
     RangeResponse dumped;
     long lost;

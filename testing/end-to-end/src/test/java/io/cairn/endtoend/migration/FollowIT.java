@@ -57,6 +57,7 @@ final class FollowIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("soak")
   void reorderedDuplicatedAndLostRequestsChangeNothing(boolean towardsEtcd) throws Exception {
     Store source = towardsEtcd ? cairn : etcd;
     Store target = towardsEtcd ? test.etcd() : cairn;
@@ -100,6 +101,7 @@ final class FollowIT {
   }
 
   @Test
+  @Tag("soak")
   void refusedWriteIsReportedAndReplayedOnceItIsAllowed() throws Exception {
     AtomicBoolean isForbidden = new AtomicBoolean(true);
     Fault policy =
@@ -123,6 +125,7 @@ final class FollowIT {
 
   /** Each transaction takes a log entry, even if it arrives early and fails its guard. */
   @Test
+  @Tag("soak")
   void fewRequestsToCairnAreSentTwice() throws Exception {
     for (int i = 0; i < 500; i++) {
       int bytes = i * 7919 % (i % 50 == 0 ? 90_000 : 9000);
@@ -137,6 +140,7 @@ final class FollowIT {
   }
 
   @Test
+  @Tag("soak")
   void revisionsWithManyEventsAreReplayed() throws Exception {
     etcd.grant(7, 600);
     for (int first = 10_000; first < 20_000; first += 1000) {
@@ -155,6 +159,7 @@ final class FollowIT {
   }
 
   @Test
+  @Tag("soak")
   void revisionInFragmentsIsOneTransaction() throws Exception {
     etcd.write(put("a", 0), put("b", 0), put("c", 0));
     Fault fragments =
@@ -184,6 +189,7 @@ final class FollowIT {
    * etcd needs quadratic time to split many small events, but large values must fit into the heap.
    */
   @Test
+  @Tag("soak")
   void fragmentsAreRequestedOnlyForLargeValues() throws Exception {
     List<Boolean> fragments = new CopyOnWriteArrayList<>();
     Fault recorder =
@@ -224,6 +230,7 @@ final class FollowIT {
   }
 
   @Test
+  @Tag("soak")
   void revisionThatChangesAKeyTwiceIsRefused() throws Exception {
     etcd.write(put("z", 0), delete("y", "\0"));
 
@@ -311,6 +318,7 @@ final class FollowIT {
 
   /** etcd 3.4 would accept a watch from the compact revision, and omit the deletion. */
   @Test
+  @Tag("soak")
   void compactionAtTheFirstMissingRevisionIsRefused() throws Exception {
     followAndStop();
     etcd.write(delete("first9", ""), put("next", 0));
@@ -323,6 +331,7 @@ final class FollowIT {
   }
 
   @Test
+  @Tag("soak")
   void compactionThatOvertakesTheWatchIsRefused() throws Exception {
     Fault compaction =
         new Fault() {
@@ -337,6 +346,7 @@ final class FollowIT {
   }
 
   @Test
+  @Tag("soak")
   void writesWithLostResponsesMayBeCompactedBeforeTheyAreReadBack() throws Exception {
     Fault lost =
         new Fault() {
@@ -360,6 +370,7 @@ final class FollowIT {
   }
 
   @Test
+  @Tag("soak")
   void targetThatCompactsItselfIsRefused() throws Exception {
     followAndStop();
     cairn.compact(5);
@@ -386,6 +397,7 @@ final class FollowIT {
   }
 
   @Test
+  @Tag("soak")
   void strayWriteJustBeforeAReplayedOneIsFound() throws Exception {
     AtomicBoolean once = new AtomicBoolean();
     Fault stray =
@@ -404,6 +416,7 @@ final class FollowIT {
   }
 
   @Test
+  @Tag("soak")
   void strayWriteDuringAnInterruptionIsFoundByItsHash() throws Exception {
     followAndStop();
     cairn.write(put("stray", 0));
@@ -437,6 +450,7 @@ final class FollowIT {
   }
 
   @Test
+  @Tag("soak")
   void swappedOptionsAreRefusedWhicheverSideIsAhead() throws Exception {
     List<Object> before = etcd.state();
     assertThat(test.switchOver(cairn, etcd).fails()).contains("swapped", "ahead");
@@ -452,6 +466,7 @@ final class FollowIT {
   }
 
   @Test
+  @Tag("soak")
   void formerTargetIsRefusedAsASource() throws Exception {
     followAndStop();
 
@@ -460,6 +475,7 @@ final class FollowIT {
   }
 
   @Test
+  @Tag("soak")
   void unrelatedTargetIsNotChanged() throws Exception {
     etcd.compact(3);
     cairn.fill("unrelated", 3);

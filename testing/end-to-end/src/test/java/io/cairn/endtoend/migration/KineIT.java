@@ -107,6 +107,7 @@ final class KineIT {
   }
 
   @Test
+  @Tag("soak")
   void objectAboveTheDefaultLimitCanBeWrittenWithTheAdvisedOne() throws Exception {
     var large =
         new PutRequest(Bytes.utf8("/large"), Bytes.of(new byte[1_800_000]), 0, false, false, false);
@@ -124,6 +125,7 @@ final class KineIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"#before", "zafter", "éafter"})
+  @Tag("soak")
   void keyOutsideTheRangeIsRefused(String key) throws Exception {
     store.write(put(key, 0));
 
@@ -132,6 +134,7 @@ final class KineIT {
 
   /** In the collation of an old table, no key lies between "/" and "0". */
   @Test
+  @Tag("soak")
   void tableThatKineCannotListIsRefused() throws Exception {
     store.write(put("/registry/health", 0));
 
@@ -139,6 +142,7 @@ final class KineIT {
   }
 
   @Test
+  @Tag("soak")
   void listWithAnOutdatedRowIsRefused() throws Exception {
     assertRefused(
         withLists(list -> list.getKvsBuilderList().forEach(kv -> kv.setModRevision(1))),
@@ -146,6 +150,7 @@ final class KineIT {
   }
 
   @Test
+  @Tag("soak")
   void emptyCopyIsRefused() throws Exception {
     store.write(delete("/", "0"));
     assertRefused(kine(CURRENT), "empty");
@@ -155,6 +160,7 @@ final class KineIT {
   }
 
   @Test
+  @Tag("soak")
   void writeDuringTheCopyIsRefused() throws Exception {
     Fault kine = kine(CURRENT);
 
@@ -167,6 +173,7 @@ final class KineIT {
   }
 
   @Test
+  @Tag("soak")
   void eachCommandNamesTheRightOneForTheOtherStore() throws Exception {
     assertRefused(Fault.NONE, "snapshot save");
     assertThat(test.follow(test.behind(store, kine(CURRENT)), store).fails()).contains("from-kine");

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A creation that got no response cannot bring its key back, on Cairn or on etcd. */
 @Concurrent
+@Tag("soak")
 final class LateWriteIT {
   private final CompletableFuture<TxnRequest> held = new CompletableFuture<>();
   @AutoClose private Migrations test;
@@ -49,7 +50,6 @@ final class LateWriteIT {
   }
 
   @Test
-  @Tag("soak")
   void switchVoidsTheWriteOfItsPredecessor() throws Exception {
     Store source = test.etcd();
     Store target = test.cairn();

@@ -136,6 +136,7 @@ final class SwitchIT {
   }
 
   @Test
+  @Tag("soak")
   void slowSwitchIsAbandonedAndLeavesOtherAlarms() throws Exception {
     var others = etcd.alarm(Alarm.Action.ACTIVATE, Alarm.Kind.NOSPACE);
 
@@ -146,6 +147,7 @@ final class SwitchIT {
   }
 
   @Test
+  @Tag("soak")
   void realCorruptionAlarmIsRefusedAndStays() throws Exception {
     var _ = etcd.alarm(Alarm.Action.ACTIVATE, Alarm.Kind.CORRUPT);
 
@@ -161,6 +163,7 @@ final class SwitchIT {
   }
 
   @Test
+  @Tag("soak")
   void lastMomentChangeOfRolesAbandonsTheSwitch() throws Exception {
     Store source = beforeTheFence(() -> execute(etcd, new AuthRequest.RoleAdd("late")));
 
@@ -169,6 +172,7 @@ final class SwitchIT {
   }
 
   @Test
+  @Tag("soak")
   void disarmedSourceIsReported() throws Exception {
     Tool tool = test.follow(etcd, cairn, "--switch").await("Switched");
 
@@ -205,6 +209,7 @@ final class SwitchIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("soak")
   void fenceWithALostResponseIsLiftedOrItsRemedyIsRepeated(boolean staysUnreachable)
       throws Exception {
     Store source =
@@ -229,6 +234,7 @@ final class SwitchIT {
   }
 
   @Test
+  @Tag("soak")
   void changedPasswordIsRefusedUntilTheOperatorVouchesForThatUser() throws Exception {
     execute(
         etcd,
@@ -260,6 +266,7 @@ final class SwitchIT {
   }
 
   @Test
+  @Tag("soak")
   void changeOfRolesAfterTheSwitchIsReported() throws Exception {
     Tool tool = test.follow(etcd, cairn, "--switch").await("Switched");
 
@@ -269,6 +276,7 @@ final class SwitchIT {
   }
 
   @Test
+  @Tag("soak")
   void alarmThatIsListedButHasNoEffectIsReported() throws Exception {
     Tool tool = test.follow(etcd, cairn, "--switch").await("Switched");
 
@@ -279,6 +287,7 @@ final class SwitchIT {
   }
 
   @Test
+  @Tag("soak")
   void stalledSourceIsUnknownUntilItRefusesConnections() throws Exception {
     Tool tool = test.follow(etcd, cairn, "--switch").await("Switched");
 
@@ -290,6 +299,7 @@ final class SwitchIT {
   }
 
   @Test
+  @Tag("soak")
   void restartedFollowerDoesNotDisplaceTheSwitch() throws Exception {
     Tool switching = test.switchOver(etcd, stalledTarget());
     Eventually.holds("the fence", Tool.TIMEOUT, etcd::isFenced);
@@ -303,6 +313,7 @@ final class SwitchIT {
   }
 
   @Test
+  @Tag("soak")
   void lastRevisionsAreComparedEventByEvent() throws Exception {
     Fault damage =
         new Fault() {

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -93,6 +94,7 @@ final class PrometheusIT {
   }
 
   @Test
+  @Tag("soak")
   void alertsFireWhenTheyShould() throws Exception {
     Ended tested = promtool("", "test", "rules", RULE_TESTS);
 

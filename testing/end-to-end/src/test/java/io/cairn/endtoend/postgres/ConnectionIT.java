@@ -31,6 +31,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Gives the same parameters, variables and files to psql and to a journal, which must agree. */
 @Concurrent
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("soak")
 final class ConnectionIT {
   private final ThreadLanes lanes = new ThreadLanes(AssertionError::new);
   private final EventLog log =

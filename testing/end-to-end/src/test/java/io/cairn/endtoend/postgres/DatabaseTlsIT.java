@@ -17,11 +17,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** TLS between a member and PostgreSQL. */
 @Concurrent
+@Tag("soak")
 final class DatabaseTlsIT {
   @AutoClose private final PostgresServer server = PostgresServer.start();
   @AutoClose private final Journals journals = new Journals();

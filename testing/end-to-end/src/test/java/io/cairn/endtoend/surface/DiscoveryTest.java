@@ -35,7 +35,7 @@ import org.junit.jupiter.api.parallel.Resources;
 
 /** Members that find each other through DNS or a discovery cluster instead of a list. */
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
-@Tag("slow")
+@Tag("soak")
 final class DiscoveryTest {
   private static final String NAME_SERVER = "java.naming.provider.url";
   private static final String TRUST_STORE = "javax.net.ssl.trustStore";
@@ -125,7 +125,6 @@ final class DiscoveryTest {
    * for its own host name.
    */
   @Test
-  @Tag("soak")
   void certificatesOfFoundMembersHaveToBeForTheDomain() throws Exception {
     CertificateAuthority authority = CertificateAuthority.create("known to Java", 2);
     trust(authority.material().certificate());

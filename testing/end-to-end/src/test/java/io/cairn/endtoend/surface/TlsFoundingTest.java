@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * with client certificates, and two members that use SRV records and the Java trust store.
  */
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
-@Tag("slow")
+@Tag("soak")
 final class TlsFoundingTest {
   private static final String NAME_SERVER = "java.naming.provider.url";
   private static final String TRUST_STORE = "javax.net.ssl.trustStore";

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The protocol kit fails every faulty server and passes the correct one. */
 @Concurrent
+@Tag("soak")
 final class WrongServersIT {
   /** The timeout is short, because a faulty server may never send what a test waits for. */
   private static final Duration PATIENCE = Duration.ofSeconds(4);
@@ -134,7 +135,6 @@ final class WrongServersIT {
 
   /** Most rules have no wrong server of their own. None may pass if every response is void. */
   @Test
-  @Tag("soak")
   void everyOtherRuleFailsAServerThatSaysNothing() throws Exception {
     Fault blank =
         new Fault() {

@@ -21,7 +21,7 @@ final class MigrationRunTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("soak")
   void everyEndingIsSurvived() {
     Set<String> missing =
         new TreeSet<>(

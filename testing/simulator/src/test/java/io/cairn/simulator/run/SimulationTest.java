@@ -84,7 +84,7 @@ final class SimulationTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("soak")
   void leasesLiveLongEnoughToBeCheckpointedWhileLeadersArePaused() {
     Outcome outcome = Simulation.run(Swarm.leases(1));
 
@@ -153,7 +153,7 @@ final class SimulationTest {
 
   /** Dependence on hash map order or memory addresses shows only across processes. */
   @Test
-  @Tag("slow")
+  @Tag("soak")
   void seedRepeatsRunInAnotherProcess() throws IOException, InterruptedException {
     List<String> seeds = List.of("3", "5", "9");
     List<String> here = new ArrayList<>();
