@@ -1,10 +1,11 @@
 // Derives the cluster's problems, and their remedies, from the result of a poll.
 
 import {keyAddress} from './address.js';
-import {StoreError, user} from './api.js';
+import {StoreError} from './api.js';
 import {show, startsWith} from './bytes.js';
 import {counted, duration, hexId, latency, percent, size} from './format.js';
 import {mean} from './metrics.js';
+import {connection} from './shell.js';
 
 /** The console warns about the quota earlier than the alert rules do. The other thresholds match those rules. */
 export const QUOTA_WARNING = 0.8;
@@ -71,10 +72,8 @@ export function absence({absentSeconds}) {
   return absentSeconds > 0 ? `The connection has been down for ${length}. ` : '';
 }
 
-/** A command for the member that serves the console, which is known to respond at this origin. */
 function etcdctl(command) {
-  const login = user() === null ? '' : ` --user '${user().replaceAll("'", "'\\''")}'`;
-  return `etcdctl ${command} --endpoints '${location.origin}'${login}`;
+  return `etcdctl ${command} ${connection()}`;
 }
 
 /** The number of voters that must run; null if the consensus engine needs no majority. */

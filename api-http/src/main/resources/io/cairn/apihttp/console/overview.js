@@ -7,8 +7,9 @@ import {ask} from './dialog.js';
 import {counted, duration, hexId, latency, number, percent, rounded, size} from './format.js';
 import {count, percentile99} from './metrics.js';
 import {history, latest, onlyOn, refresh} from './monitor.js';
-import {badge, bar, button, copy, el, facts, notice, quiet, table, update} from './page.js';
+import {badge, bar, button, el, facts, notice, quiet, table, update} from './page.js';
 import {isRestricted, readable} from './ranges.js';
+import {commandBox} from './shell.js';
 import {countKeys} from './sizes.js';
 
 const COUNT_MILLIS_MAX = 5000;
@@ -67,8 +68,7 @@ function problemView({tone, title, remedy, commands, links = [], alarm}) {
   return el('div', {class: `finding ${tone}`, 'data-id': title},
     el('h2', {}, title),
     el('p', {}, remedy.split(/(--[a-z-]+)/).map((part, at) => at % 2 ? el('code', {}, part) : part)),
-    commands && el('div', {class: 'commands'},
-      el('pre', {}, commands.join('\n')), button('Copy', () => copy(commands.join('\n'), 'the commands'))),
+    commands && commandBox(commands),
     el('div', {class: 'line'},
       alarm && button('Clear the alarm', () => clearAlarm(alarm)),
       links.map(([label, href]) => el('a', {href}, label))));

@@ -9,6 +9,7 @@ import {counted, number, parseRevision, parseSpan, parseTime, span, timeOf} from
 import {button, el, form, notice, pause, quiet, table} from './page.js';
 import {inspected, prefixRange} from './ranges.js';
 import {reading} from './reading.js';
+import {commandBox, connection, quoted} from './shell.js';
 import {drawing} from './surroundings.js';
 
 const BURSTS = 10;
@@ -200,12 +201,27 @@ async function follow(subject, options, place, signal) {
   const {failure} = state;
   // Each pass reads the former keys from the history again.
   const canContinue = failure && !failure.includes('has been compacted');
-  const advice = canContinue ? 'The outcome of the last writes may be unknown. Continuing finds it out.' : 'The undo is incomplete.';
-  return [outcomes(`${STATES[state.state]}: ${titleOf(options)}`, state,
-    failure && el('p', {class: 'bad'}, `${explain({message: failure})}. ${advice}`), [
-      canContinue ? button('Continue', () => start(subject, options), {class: 'main'}) : null,
-      button('Undo this', () => go(addressOf('undo', subject, reversalOf(options)))),
-    ])];
+  const needsBackup = failure && !options.reverses && failure.includes('backup');
+  const stop = needsBackup ? [
+    el('p', {class: 'bad'}, `The writes have stopped: ${failure}. With a backup from before any compaction, this command previews the rest:`),
+    commandBox([commandWithBackup(subject, options)]),
+  ] : failure && el('p', {class: 'bad'}, `${explain({message: failure})}.`,
+    canContinue ? ' The outcome of the last writes may be unknown. Continuing finds it out.' : null);
+  return [outcomes(`${STATES[state.state]}: ${titleOf(options)}`, state, stop, [
+    canContinue ? button('Continue', () => start(subject, options), {class: 'main'}) : null,
+    button('Undo this', () => go(addressOf('undo', subject, reversalOf(options)))),
+  ])];
+}
+
+/** The command that selects the same keys and revisions as the options. */
+function commandWithBackup(subject, {only = '', except = '', namespace, deleted, point, until, revert, remove}) {
+  const literal = (text) => readName(text).replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+  const pattern = (except && `(?s)^(?!.*${literal(except)}).*`) + literal(only);
+  return [
+    'cairnutl undo --backup FILE', deleted ? `--deleted ${quoted(deleted)}` : `--rev ${quoted(point)} --until ${quoted(until)}`,
+    revert && '--revert-changed', remove && '--remove-new', pattern && `--match ${quoted(pattern)}`,
+    namespace && `--namespace ${quoted(namespace.trim())}`, connection(), `-- ${quoted(subject)}`,
+  ].filter(Boolean).join(' ');
 }
 
 async function revisionOf(text, signal) {

@@ -77,7 +77,7 @@ public final class Undo {
         ? Optional.of(
             "the undo is incomplete, because the store is full. A compaction would discard the"
                 + " former keys, so first run 'cairnutl snapshot save FILE' with one member in"
-                + " --endpoints. When that has succeeded, free space, and "
+                + " --endpoints. When that has succeeded, free space, disarm any alarm, and "
                 + nextStep)
         : Optional.empty();
   }

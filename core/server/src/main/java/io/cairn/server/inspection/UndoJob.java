@@ -105,7 +105,7 @@ final class UndoJob {
       try {
         running.run(plan);
       } catch (ToolException e) {
-        throw Undo.adviceIfFull(e, "run cairnutl undo with --backup FILE")
+        throw Undo.adviceIfFull(e, "take the keys from that backup with cairnutl undo")
             .map(ToolException::new)
             .orElse(e);
       } finally {

@@ -132,14 +132,20 @@ final class UndoRuns {
     var _ =
         submit(job, run, reversed)
             .whenComplete((result, failure) ->
-                run.result =
-                    failure == null ? result : job.stopped(String.valueOf(failure.getMessage())));
+                run.result = failure == null ? result : job.stopped(textOf(failure)));
     // The job may reverse the oldest run, so that is closed after it.
     if (runs.size() > RUNS_MAX) {
       Run oldest = runs.pollFirstEntry().getValue();
       worker.execute(() -> close(oldest));
     }
     return CompletableFuture.completedFuture(new UndoState.Running(0));
+  }
+
+  private static String textOf(Throwable failure) {
+    return failure instanceof StoreException refusal
+            && refusal.reason() instanceof Reason.Refused(Refusal _, String message)
+        ? message
+        : String.valueOf(failure.getMessage());
   }
 
   UndoState stateOf(String user, String name) {

@@ -52,17 +52,29 @@ final class ConsoleUndoIT extends UndoRules {
   }
 
   @Test
-  void runThatHasLostItsHistoryCannotBeContinued() throws Exception {
-    put("x", "key");
-    previewDeletions(Long.toString(delete("")), "");
+  void runThatHasLostItsHistoryIsCompletedByThePrintedCommand() throws Exception {
+    put("x", "key", "a.b", "a-b");
+    long accident = delete("");
+    open();
+    browser.type("except", "a.b");
+    submit("deleted", Long.toString(accident));
     faults.set(_ -> {
       throw Refusal.INTERNAL.because("interrupted");
     });
     assertThat(write()).contains("Continue");
     faults.clear();
+    String backup = directory.resolve("before-compaction.db").toString();
+    UndoRun.of(server, directory, "snapshot save " + backup).succeeded();
     store.compact(put("x", "other"));
 
-    assertThat(resume()).contains("has been compacted", "--backup").doesNotContain("Continu");
+    assertThat(resume()).contains("has been compacted").doesNotContain("Continu");
+
+    String command =
+        browser.run("return document.querySelector('.panel pre').innerText").getAsString();
+    UndoRun.run(directory, command.replace("cairnutl ", "").replace("FILE", backup))
+        .follow("To write")
+        .succeeded();
+    assertThat(keys()).containsOnlyKeys("key", "a-b", "other");
   }
 
   @Override

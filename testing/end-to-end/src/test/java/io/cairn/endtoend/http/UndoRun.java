@@ -37,7 +37,7 @@ record UndoRun(Path directory, int exitCode, String output) {
     return run(directory, offer.group(1) + " " + String.join(" ", more));
   }
 
-  private static UndoRun run(Path directory, String line) {
+  static UndoRun run(Path directory, String line) {
     var output = new ByteArrayOutputStream();
     var stream = new PrintStream(output, true, UTF_8);
     var founding =
