@@ -201,7 +201,7 @@ async function follow(subject, options, place, signal) {
   const {failure} = state;
   // Each pass reads the former keys from the history again.
   const canContinue = failure && !failure.includes('has been compacted');
-  const needsBackup = failure && !options.reverses && failure.includes('backup');
+  const needsBackup = failure && !options.reverses && (!canContinue || failure.includes('cairnutl snapshot save'));
   const stop = needsBackup ? [
     el('p', {class: 'bad'}, `The writes have stopped: ${failure}. With a backup from before any compaction, this command previews the rest:`),
     commandBox([commandWithBackup(subject, options)]),
