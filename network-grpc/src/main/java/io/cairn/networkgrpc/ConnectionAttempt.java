@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.networkgrpc;
 
-import io.cairn.grpctls.TlsDialer;
 import io.cairn.http2.HeaderField;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Scheduler;
@@ -74,7 +73,7 @@ final class ConnectionAttempt implements LinkStream, OutgoingCall.Listener {
             PeerMethods.OFFERS_TO_CALL_BACK);
     this.call = environment.dialer().call(url, address, path, headers, this);
     long silenceMillis = environment.options().silenceMillis();
-    this.deadline = after(TimeUnit.MILLISECONDS.toNanos(timeoutMillis()), this::expired);
+    this.deadline = after(environment.options().firstResponseNanos(url), this::expired);
     reportIfOverdue(silenceMillis / WAITS_PER_TIMEOUT, "no connection", call::isConnecting);
     if (url.isSecure()) {
       // A proxy may accept the connection for a member that it cannot reach.
@@ -109,16 +108,6 @@ final class ConnectionAttempt implements LinkStream, OutgoingCall.Listener {
     isPending = false;
     deadline.cancel();
     call.close();
-  }
-
-  /**
-   * Returns the timeout of this attempt. The base timeout derives from the election timeout. TLS
-   * connections get extra time. A slow CPU or slow DNS can delay the handshake, and a timeout would
-   * only make the handshake start over.
-   */
-  private long timeoutMillis() {
-    return environment.options().silenceMillis()
-        + (url.isSecure() ? TlsDialer.HANDSHAKE_MILLIS_MAX : 0);
   }
 
   private void expired() {

@@ -77,6 +77,7 @@ public final class GrpcPeerNetwork implements MemberNetwork, UnknownCallers, Met
   private final Map<Long, List<String>> reachedBeforeStart = new TreeMap<>();
   private @Nullable NetworkLoop loop;
   private @Nullable NameLookup names;
+  private @Nullable PeerProbes probes;
   private @Nullable PeerListener listener;
   private @Nullable PeerEnvironment started;
   private boolean isStopped;
@@ -372,6 +373,7 @@ public final class GrpcPeerNetwork implements MemberNetwork, UnknownCallers, Met
       String url, String path, List<HeaderField> headers, long timeoutNanos) {
     NetworkLoop running;
     NameLookup lookup;
+    PeerProbes sender;
     synchronized (this) {
       if (isStopped) {
         // During shutdown, the network stops first. Tasks that are still running on lanes may
@@ -380,6 +382,10 @@ public final class GrpcPeerNetwork implements MemberNetwork, UnknownCallers, Met
       }
       running = requireLoop();
       lookup = namesOn(running);
+      if (probes == null) {
+        probes = new PeerProbes(new Dialer(running, options, tls), scheduler);
+      }
+      sender = probes;
     }
     PeerUrl address;
     try {
@@ -390,22 +396,17 @@ public final class GrpcPeerNetwork implements MemberNetwork, UnknownCallers, Met
     } catch (IllegalArgumentException | IOException e) {
       return CompletableFuture.failedStage(e);
     }
-    CompletableFuture<Bytes> response = new CompletableFuture<>();
     if (inquiries.incrementAndGet() > INQUIRIES_MAX) {
       inquiries.decrementAndGet();
-      response.completeExceptionally(
+      return CompletableFuture.failedStage(
           new IOException("the limit of " + INQUIRIES_MAX + " inquiries in flight is reached"));
-      return response.minimalCompletionStage();
     }
+    CompletableFuture<PeerProbe.Response> response = new CompletableFuture<>();
     var _ = response.whenComplete((result, failure) -> inquiries.decrementAndGet());
-    PeerProbe.Request request =
-        new PeerProbe.Request(
-            new Dialer(running, options, tls), scheduler, running, path, headers, _ -> {});
+    var request = new PeerProbes.Request(address, path, headers);
     running.execute(() ->
         lookup.find(
-            address,
-            timeoutNanos,
-            found -> PeerProbe.begin(request, address, found, timeoutNanos, response)));
-    return response.minimalCompletionStage();
+            address, timeoutNanos, found -> sender.send(request, found, timeoutNanos, response)));
+    return response.minimalCompletionStage().thenApply(PeerProbe.Response::message);
   }
 }

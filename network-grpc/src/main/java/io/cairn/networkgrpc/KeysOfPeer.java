@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.networkgrpc;
 
-import io.cairn.grpctls.TlsDialer;
 import io.cairn.http2.HeaderField;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.store.Bytes;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 @OnLane("peer-network")
 final class KeysOfPeer {
   private final PeerEnvironment environment;
+  private final PeerProbes probes;
   private List<PeerUrl> urls = List.of();
   private List<String> hashes = List.of();
   private CompletableFuture<Void> inquiry = CompletableFuture.allOf();
@@ -27,6 +23,7 @@ final class KeysOfPeer {
 
   KeysOfPeer(PeerEnvironment environment) {
     this.environment = environment;
+    this.probes = new PeerProbes(environment.dialer(), environment.scheduler());
   }
 
   void reach(List<PeerUrl> registered) {
@@ -82,33 +79,20 @@ final class KeysOfPeer {
     return inquiry;
   }
 
-  private CompletableFuture<Bytes> ask(PeerUrl url, CompletableFuture<Void> done) {
+  private CompletableFuture<PeerProbe.Response> ask(PeerUrl url, CompletableFuture<Void> done) {
     // The caller still waits after this time, and so learns why it is refused.
-    long nanos =
-        TimeUnit.MILLISECONDS.toNanos(
-                environment.options().silenceMillis()
-                    + (url.isSecure() ? TlsDialer.HANDSHAKE_MILLIS_MAX : 0))
-            * 3
-            / 4;
-    AtomicReference<List<HeaderField>> headers = new AtomicReference<>(List.of());
-    var request =
-        new PeerProbe.Request(
-            environment.dialer(),
-            environment.scheduler(),
-            environment.loop(),
-            PeerMethods.DESCRIBE,
-            List.of(),
-            headers::set);
-    CompletableFuture<Bytes> response = new CompletableFuture<>();
+    long nanos = environment.options().firstResponseNanos(url) * 3 / 4;
+    var request = new PeerProbes.Request(url, PeerMethods.DESCRIBE, List.of());
+    CompletableFuture<PeerProbe.Response> response = new CompletableFuture<>();
     environment
         .names()
         .find(
             url,
             ConnectionAttempt.LOOK_UP_NANOS,
-            found -> PeerProbe.begin(request, url, found, nanos, response));
-    return response.whenComplete((_, error) -> {
+            found -> probes.send(request, found, nanos, response));
+    return response.whenComplete((received, error) -> {
       if (error == null) {
-        learn(Objects.requireNonNull(headers.get()));
+        learn(received.headers());
       } else if (!done.isDone()) {
         failure = String.valueOf(error.getMessage());
       }

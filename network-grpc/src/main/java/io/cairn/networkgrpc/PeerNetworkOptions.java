@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.networkgrpc;
 
+import io.cairn.grpctls.TlsDialer;
 import io.cairn.spi.network.NetworkPlugin;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +65,16 @@ public record PeerNetworkOptions(
           "expected positive limits, not %d bytes, %d messages, %d ms, %d connections"
               .formatted(queueBytesMax, queueMessagesMax, silenceMillis, connectionsMax));
     }
+  }
+
+  /**
+   * Returns how long the member at {@code url} may take to respond on a new connection. TLS gets
+   * extra time, because busy processors delay its handshake, and a timeout would only make the
+   * handshake start over.
+   */
+  long firstResponseNanos(PeerUrl url) {
+    return TimeUnit.MILLISECONDS.toNanos(
+        silenceMillis + (url.isSecure() ? TlsDialer.HANDSHAKE_MILLIS_MAX : 0));
   }
 
   /**

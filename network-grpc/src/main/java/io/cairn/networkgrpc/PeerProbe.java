@@ -7,77 +7,77 @@ import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.store.Bytes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Sends one request to the member at an address, on a new connection and without a handshake. */
+/**
+ * Sends one request to the member at an address, on a new connection and without a {@link
+ * Handshake}.
+ *
+ * <p>A TLS handshake outlasts the callers' timeouts, and later callers can wait for it. Members ask
+ * every second. On busy processors, a new TLS handshake for each question would leave no time to
+ * finish any, not even those of the links.
+ */
 @OnLane("peer-network")
 final class PeerProbe implements OutgoingCall.Listener {
-  private final String url;
-  private final Consumer<List<HeaderField>> onHeaders;
-  private final CompletableFuture<Bytes> response;
-  private final OutgoingCall call;
-  private final Scheduler.Cancellable timeout;
+  record Response(List<HeaderField> headers, Bytes message) {}
 
-  private PeerProbe(
-      Request request,
-      PeerUrl url,
-      InetSocketAddress address,
-      long timeoutNanos,
-      CompletableFuture<Bytes> response)
+  private final PeerUrl url;
+  private final Scheduler scheduler;
+  private final NetworkLoop loop;
+  private final OutgoingCall call;
+  private final Scheduler.Cancellable handshakeTimeout;
+  private final List<CompletableFuture<Response>> callers = new ArrayList<>();
+  private List<HeaderField> headers = List.of();
+  private boolean mayOutlastCallers;
+
+  PeerProbe(
+      Dialer dialer, Scheduler scheduler, PeerProbes.Request request, InetSocketAddress address)
       throws IOException {
-    this.url = url.text();
-    this.onHeaders = request.onResponseHeaders;
-    this.response = response;
-    this.call = request.dialer.call(url, address, request.path, request.headers, this);
-    this.timeout = request.scheduler.after(timeoutNanos, request.loop, this::expired);
+    this.url = request.url();
+    this.scheduler = scheduler;
+    this.loop = dialer.loop();
+    this.call = dialer.call(url, address, request.path(), request.headers(), this);
+    // A request to join changes the cluster, so it must not be sent after its caller has left.
+    this.mayOutlastCallers = url.isSecure() && request.path().equals(PeerMethods.DESCRIBE);
+    this.handshakeTimeout =
+        scheduler.after(dialer.options().firstResponseNanos(url), loop, this::endWithCallers);
   }
 
-  /** A probe's request, together with the network components needed to send it. */
-  record Request(
-      Dialer dialer,
-      Scheduler scheduler,
-      NetworkLoop loop,
-      String path,
-      List<HeaderField> headers,
-      Consumer<List<HeaderField>> onResponseHeaders) {}
+  /** Whether further callers may wait for this probe, whose request has not been sent. */
+  boolean takesCallers() {
+    return mayOutlastCallers && !call.isClosed();
+  }
 
-  /**
-   * Tries the addresses of {@code url} in turn until one responds. The timeout is divided equally
-   * among the addresses. {@code response} is completed on the network loop.
-   */
-  static void begin(
-      Request request,
-      PeerUrl url,
-      List<InetSocketAddress> addresses,
-      long timeoutNanos,
-      CompletableFuture<Bytes> response) {
-    if (addresses.isEmpty()) {
-      response.completeExceptionally(
-          new UnknownHostException("no address is known for '" + url.text() + "'"));
-      return;
-    }
-    long share = timeoutNanos / addresses.size();
-    CompletableFuture<Bytes> first = new CompletableFuture<>();
-    var _ =
-        first.whenComplete((message, failure) -> {
-          if (failure == null) {
-            response.complete(message);
-          } else if (addresses.size() == 1) {
-            response.completeExceptionally(failure);
-          } else {
-            List<InetSocketAddress> others = addresses.subList(1, addresses.size());
-            begin(request, url, others, timeoutNanos - share, response);
-          }
-        });
-    try {
-      var _ = new PeerProbe(request, url, addresses.getFirst(), share, first);
-    } catch (IOException e) {
-      first.completeExceptionally(e);
+  boolean isClosed() {
+    return call.isClosed();
+  }
+
+  /** Completes {@code response} with the result of the request, or when the time is over. */
+  void await(long timeoutNanos, CompletableFuture<Response> response) {
+    callers.add(response);
+    Runnable expire =
+        () -> {
+          response.completeExceptionally(
+              new TimeoutException("'" + url.text() + "' did not respond in time"));
+          callers.removeIf(CompletableFuture::isDone);
+          closeIfUnwanted();
+        };
+    Scheduler.Cancellable timeout = scheduler.after(timeoutNanos, loop, expire);
+    var _ = response.whenComplete((_, _) -> timeout.cancel());
+  }
+
+  private void endWithCallers() {
+    mayOutlastCallers = false;
+    closeIfUnwanted();
+  }
+
+  private void closeIfUnwanted() {
+    if (callers.isEmpty() && !takesCallers()) {
+      close();
     }
   }
 
@@ -85,11 +85,12 @@ final class PeerProbe implements OutgoingCall.Listener {
   public void writable() {
     call.send(List.of());
     call.finish();
+    endWithCallers(); // A later caller must not get a response that is older than its question.
   }
 
   @Override
-  public void onHandshake(List<HeaderField> headers) {
-    onHeaders.accept(headers);
+  public void onHandshake(List<HeaderField> received) {
+    headers = received;
   }
 
   @Override
@@ -100,28 +101,25 @@ final class PeerProbe implements OutgoingCall.Listener {
         throw new MalformedInput("the response is not exactly one message");
       }
       close();
-      response.complete(frames.getFirst().payload());
+      var response = new Response(headers, frames.getFirst().payload());
+      callers.forEach(caller -> caller.complete(response));
     } catch (MalformedInput e) {
-      fail(new IOException("'" + url + "' sent an invalid response", e));
+      fail(new IOException("'" + url.text() + "' sent an invalid response", e));
     }
   }
 
   @Override
   public void ended(String reason, @Nullable Rejection rejection) {
-    fail(new IOException("'" + url + "' does not respond: " + reason));
-  }
-
-  private void expired() {
-    fail(new TimeoutException("'" + url + "' did not respond in time"));
+    fail(new IOException("'" + url.text() + "' does not respond: " + reason));
   }
 
   private void fail(Exception failure) {
     close();
-    response.completeExceptionally(failure);
+    callers.forEach(caller -> caller.completeExceptionally(failure));
   }
 
   private void close() {
-    timeout.cancel();
+    handshakeTimeout.cancel();
     call.close();
   }
 }

@@ -3,17 +3,11 @@ package io.cairn.networkgrpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.spi.tls.TlsEngines;
-import io.cairn.spi.tls.TlsIdentity;
-import io.cairn.spi.tls.TlsProvider;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
-import java.util.Optional;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.Test;
 
 /** On an overloaded machine, a TLS handshake can take longer than two election timeouts. */
@@ -39,45 +33,6 @@ final class SlowHandshakeTest {
 
         assertThat(one.events.startingWith("lost 2")).isEmpty();
       }
-    }
-  }
-
-  private record ClientEngines(SSLContext context) implements TlsProvider, TlsEngines {
-    @Override
-    public Runnable whenRevoked(SSLSession session, Runnable close) {
-      return () -> {}; // The certificates of this test never change.
-    }
-
-    @Override
-    public TlsEngines open(Role role) {
-      return this;
-    }
-
-    @Override
-    public void refresh() {
-      // There are no files.
-    }
-
-    @Override
-    public SSLEngine engine(String remoteHost, int remotePort) {
-      SSLEngine engine = context.createSSLEngine(remoteHost, remotePort);
-      engine.setUseClientMode(true);
-      return engine;
-    }
-
-    @Override
-    public Optional<TlsIdentity> identify(SSLSession session) {
-      return Optional.empty();
-    }
-
-    @Override
-    public boolean hasPeerCas() {
-      return false;
-    }
-
-    @Override
-    public boolean admitsClientsAsPeers() {
-      return false;
     }
   }
 }
