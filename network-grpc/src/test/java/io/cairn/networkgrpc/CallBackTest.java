@@ -8,8 +8,6 @@ import io.cairn.environment.FreePorts;
 import io.cairn.environment.ThreadLanes;
 import io.cairn.harness.TcpRelay;
 import io.cairn.networkgrpc.HostilePeerTest.RawClient;
-import io.cairn.spi.environment.Lane;
-import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.network.PeerNetwork.Channel;
 import io.cairn.spi.store.Bytes;
 import io.grpc.Metadata;
@@ -103,38 +101,16 @@ final class CallBackTest {
         Socket _ = new Socket(full.getInetAddress(), full.getLocalPort());
         Socket _ = new Socket(full.getInetAddress(), full.getLocalPort());
         TestMember hidden = new TestMember(2, 1)) {
-      var timers = new MinuteAtOnce(time, new Events());
+      var timers = new SkippedDelay(time, TimeUnit.MINUTES.toNanos(1), new Events());
       try (TestMember open = new TestMember(self, patient, timers).start()) {
         open.network.reach(2, List.of("http://127.0.0.1:" + full.getLocalPort()));
-        timers.events.await("overdue");
+        timers.events().await("overdue");
 
         hidden.network.start(hidden.self);
         hidden.reach(open);
 
         open.events.awaitPart("no connection within 60000 ms");
       }
-    }
-  }
-
-  /** Shortens only the time after which an attempt is overdue. */
-  private record MinuteAtOnce(Scheduler time, Events events) implements Scheduler {
-    @Override
-    public Lane lane(String name) {
-      return time.lane(name);
-    }
-
-    @Override
-    public Cancellable after(long delayNanos, Lane lane, Runnable task) {
-      if (delayNanos != TimeUnit.MINUTES.toNanos(1)) {
-        return time.after(delayNanos, lane, task);
-      }
-      return time.after(
-          0,
-          lane,
-          () -> {
-            task.run();
-            events.add("overdue");
-          });
     }
   }
 

@@ -4,6 +4,7 @@ package io.cairn.networkgrpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cairn.environment.ThreadLanes;
 import io.cairn.spi.store.Bytes;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -114,6 +115,25 @@ final class PeerProbeTest {
 
     assertThat(first.toCompletableFuture().get()).isEqualTo(Bytes.utf8("earlier"));
     assertThat(second.toCompletableFuture().get()).isEqualTo(Bytes.utf8("later"));
+  }
+
+  @Test
+  void questionDoesNotWaitForAnOverdueHandshake() throws Exception {
+    PeerNetworkOptions options = TestMember.options();
+    try (var time = new ThreadLanes(AssertionError::new)) {
+      long bound = options.firstResponseNanos(PeerUrl.parse(url));
+      var timers = new SkippedDelay(time, bound, new Events());
+      try (var asker = new TestMember(one.self, options, timers, new ClientEngines(tls)).start()) {
+        var _ = asker.network.ask(url, LONG_NANOS);
+        accept();
+        timers.events().await("overdue");
+
+        CompletionStage<Bytes> later = asker.network.ask(url, LONG_NANOS);
+        relay(accept());
+
+        assertThat(later.toCompletableFuture().get()).isEqualTo(Bytes.utf8("member 2"));
+      }
+    }
   }
 
   @Test
