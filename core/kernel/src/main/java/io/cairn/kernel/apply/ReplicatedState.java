@@ -110,7 +110,7 @@ public final class ReplicatedState implements StateMachine {
   /** The mutations that the current log entry has produced, excluding those of the key history. */
   private final List<Mutation> entryRows = new ArrayList<>();
 
-  /** The writes of the current batch that had timed out. Only the apply lane uses this. */
+  /** The current batch's writes that came without their proposal. Only the apply lane uses this. */
   private final List<PendingCommand<?>> late = new ArrayList<>();
 
   /** The total size of the commands that were applied since the state was last published. */
@@ -189,7 +189,7 @@ public final class ReplicatedState implements StateMachine {
       }
     }
     while (!late.isEmpty()) {
-      late.removeLast().deliver();
+      late.removeLast().deliverUncounted();
     }
   }
 
@@ -445,7 +445,7 @@ public final class ReplicatedState implements StateMachine {
       identity = envelope.identity();
       whenApplied.accept(envelope.requestId());
       if (pending == null) {
-        pending = memberStatus.timedOutWrites().take(envelope.requestId(), entry.payload());
+        pending = memberStatus.unsettledWrites().take(envelope.requestId(), entry.payload());
         if (pending != null) {
           late.add(pending);
         }

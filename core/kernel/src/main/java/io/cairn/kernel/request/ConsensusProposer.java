@@ -114,7 +114,7 @@ public final class ConsensusProposer implements Proposer {
             metrics);
     observer.proposing(requestId, pending);
     if (caller.call() instanceof LateResultListener) {
-      memberStatus.timedOutWrites().track(requestId, pending);
+      memberStatus.unsettledWrites().track(requestId, pending);
     }
     return send(pending, consensus::propose);
   }

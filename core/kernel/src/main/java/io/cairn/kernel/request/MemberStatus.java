@@ -36,7 +36,7 @@ public final class MemberStatus {
   private final List<Runnable> availabilityActions = new CopyOnWriteArrayList<>();
   private final List<LongConsumer> watchMovers = new CopyOnWriteArrayList<>();
   private final WaitingRequests waiting = new WaitingRequests();
-  private final TimedOutWrites timedOutWrites = new TimedOutWrites();
+  private final UnsettledWrites unsettledWrites = new UnsettledWrites();
   // The apply lane writes `leadership` and `learner`. Any thread may read the fields below, which
   // need not be consistent with each other.
   private volatile Leadership leadership = Leadership.NONE;
@@ -187,9 +187,9 @@ public final class MemberStatus {
     return waiting;
   }
 
-  /** The writes that have timed out, and whose result is still needed. */
-  public TimedOutWrites timedOutWrites() {
-    return timedOutWrites;
+  /** The writes whose result is needed even after a timeout. */
+  public UnsettledWrites unsettledWrites() {
+    return unsettledWrites;
   }
 
   /** Adds a listener, which is first called at the next change. */

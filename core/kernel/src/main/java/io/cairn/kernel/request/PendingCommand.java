@@ -24,9 +24,6 @@ public final class PendingCommand<R> extends PendingResult<R> {
   private final RequestMetrics metrics;
   private final long begunNanos;
 
-  /** A write that has timed out may still be applied, but counts only once. */
-  private boolean isCounted;
-
   PendingCommand(
       Command<R> command,
       Identity identity,
@@ -80,10 +77,7 @@ public final class PendingCommand<R> extends PendingResult<R> {
   }
 
   private void ended(boolean success) {
-    if (!isCounted) {
-      isCounted = true;
-      metrics.ended(OperationKind.of(command), begunNanos, success);
-    }
+    metrics.ended(OperationKind.of(command), begunNanos, success);
   }
 
   /** The command to execute. */

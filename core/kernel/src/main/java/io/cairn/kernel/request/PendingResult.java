@@ -79,11 +79,16 @@ public class PendingResult<R> extends CompletableFuture<R> implements Proposal {
    * Completes the future with the stored outcome. Only the apply lane may call this method, and
    * only after it has published the new state.
    */
-  @SuppressWarnings("unchecked") // Applying a command produces the result type that belongs to it.
   public final void deliver() {
+    applied();
+    deliverUncounted();
+  }
+
+  /** Like {@link #deliver}, for a proposal that is counted when consensus drops it (C3). */
+  @SuppressWarnings("unchecked") // Applying a command produces the result type that belongs to it.
+  public final void deliverUncounted() {
     Object kept = outcome;
     outcome = null;
-    applied();
     switch (kept) {
       case null -> throw new InvariantViolation("a proposal was applied without an outcome");
       case StoreException refusal -> completeExceptionally(refusal);

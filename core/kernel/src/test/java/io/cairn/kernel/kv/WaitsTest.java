@@ -124,6 +124,19 @@ final class WaitsTest {
   }
 
   @Test
+  void entryThatIsAppliedBeforeItsTimeoutEndsTheCall() {
+    world.consensus().hold(true);
+    var campaign = elections.campaign(new Call().of(null), NAME, 1, Bytes.EMPTY);
+    var proposal = world.consensus().detachHeld().getFirst();
+
+    world.consensus().hold(false);
+    proposal.dropped(DropReason.TIMED_OUT);
+
+    assertThat(world.done(campaign).term().lease()).isOne();
+    assertThat(countKeys()).isOne();
+  }
+
+  @Test
   void withdrawalIsRepeatedUntilItIsApplied() {
     world.done(locks.lock(Caller.LOCAL, NAME, 1));
     Call call = new Call();

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -77,14 +78,15 @@ public class InlineConsensus implements Consensus {
 
   /** Drops the held proposals as timed out. Their entries are applied all the same (C3). */
   public synchronized void timeOutHeld() {
-    List<CommittedEntry> before = List.copyOf(held);
+    detachHeld().forEach(proposal -> proposal.dropped(DropReason.TIMED_OUT));
+  }
+
+  /** Takes the proposals out of the held entries. The caller must let them time out (C3). */
+  public synchronized List<Proposal> detachHeld() {
+    List<Proposal> proposals =
+        held.stream().map(CommittedEntry::proposal).filter(Objects::nonNull).toList();
     held.replaceAll(each -> new CommittedEntry(each.index(), each.term(), each.payload(), null));
-    for (CommittedEntry entry : before) {
-      Proposal proposal = entry.proposal();
-      if (proposal != null) {
-        proposal.dropped(DropReason.TIMED_OUT);
-      }
-    }
+    return proposals;
   }
 
   /** Drops all further proposals with {@code reason}. Null stops the dropping. */
