@@ -161,6 +161,7 @@ public final class GrpcPeerNetwork implements MemberNetwork, UnknownCallers, Met
               running,
               new Dialer(running, options, tls),
               namesOn(running),
+              probesOn(running),
               callbacks,
               key,
               scheduler,
@@ -183,6 +184,13 @@ public final class GrpcPeerNetwork implements MemberNetwork, UnknownCallers, Met
       names = made;
     }
     return made;
+  }
+
+  private PeerProbes probesOn(NetworkLoop running) {
+    if (probes == null) {
+      probes = new PeerProbes(new Dialer(running, options, tls), scheduler);
+    }
+    return probes;
   }
 
   private NetworkLoop requireLoop() {
@@ -382,10 +390,7 @@ public final class GrpcPeerNetwork implements MemberNetwork, UnknownCallers, Met
       }
       running = requireLoop();
       lookup = namesOn(running);
-      if (probes == null) {
-        probes = new PeerProbes(new Dialer(running, options, tls), scheduler);
-      }
-      sender = probes;
+      sender = probesOn(running);
     }
     PeerUrl address;
     try {

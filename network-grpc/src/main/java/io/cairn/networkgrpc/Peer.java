@@ -376,6 +376,7 @@ final class Peer {
     if (channel == Channel.CONSENSUS) {
       connectedSince = environment.time().nanos();
       isLost = false;
+      environment.probes().startAfresh();
       environment.log().info("peer became active", environment.between(id));
     }
     boolean isNotified = meet(responder, link(channel));

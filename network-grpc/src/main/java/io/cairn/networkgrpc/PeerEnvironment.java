@@ -20,6 +20,7 @@ record PeerEnvironment(
     NetworkLoop loop,
     Dialer dialer,
     NameLookup names,
+    PeerProbes probes,
     Callbacks callbacks,
     ClusterKey key,
     Scheduler scheduler,

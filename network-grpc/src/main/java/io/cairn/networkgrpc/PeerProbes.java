@@ -61,6 +61,15 @@ final class PeerProbes {
     }
   }
 
+  /**
+   * Makes later requests open new connections. Call this when a peer connects: a partition may have
+   * ended, and left the handshakes in progress dead. The member may then be part of a majority
+   * again, so it must soon hear of a takeover.
+   */
+  void startAfresh() {
+    latest.clear();
+  }
+
   private PeerProbe probeOf(Target target) throws IOException {
     latest.values().removeIf(PeerProbe::isClosed);
     PeerProbe probe = latest.get(target);

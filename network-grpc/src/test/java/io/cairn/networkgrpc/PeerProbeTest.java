@@ -137,6 +137,20 @@ final class PeerProbeTest {
   }
 
   @Test
+  void questionDoesNotWaitForAHandshakeFromBeforeAPeerConnected() throws Exception {
+    var _ = one.network.ask(url, LONG_NANOS);
+    accept();
+    try (TestMember three = new TestMember(3, 1).start()) {
+      TestMember.connect(one, three);
+
+      CompletionStage<Bytes> later = one.network.ask(url, LONG_NANOS);
+      relay(accept());
+
+      assertThat(later.toCompletableFuture().get()).isEqualTo(Bytes.utf8("member 2"));
+    }
+  }
+
+  @Test
   void requestToJoinEndsWithItsCaller() throws Exception {
     CompletionStage<Bytes> join =
         one.network.askToJoin(url, Bytes.utf8("request"), TimeUnit.SECONDS.toNanos(1));

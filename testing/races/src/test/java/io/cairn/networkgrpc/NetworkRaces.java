@@ -23,13 +23,15 @@ final class NetworkRaces {
   void memberThatIsRemovedWhileItConnectsStaysRemoved(Threads threads) {
     NetworkLoop loop = UNUSED_LOOP;
     var options = new PeerNetworkOptions(List.of(), null, 1 << 20, 1 << 22, 2000, 1000, 256);
+    var dialer = new Dialer(loop, options, new PeerTls(TlsProvider.NONE));
     var environment =
         new PeerEnvironment(
             new PeerIdentity(1, 1, 1, 1),
             options,
             loop,
-            new Dialer(loop, options, new PeerTls(TlsProvider.NONE)),
+            dialer,
             new NameLookup(threads, loop),
+            new PeerProbes(dialer, threads),
             new Callbacks(),
             new ClusterKey(null, threads, threads, Threads.LOG),
             threads,
