@@ -270,14 +270,20 @@ public final class GrpcPeerNetwork implements MemberNetwork, UnknownCallers, Met
 
   @Override
   public void forget(long member) {
-    Peer peer = table.forget(member);
+    forget(member, "");
+  }
+
+  @Override
+  public void forget(long member, String cause) {
+    String text = "the member %x has been permanently removed %s".formatted(member, cause);
+    Rejection removed = new Rejection(Refusal.REMOVED, text.strip());
+    Peer peer = table.forget(member, removed);
     PeerEnvironment environment;
     synchronized (this) {
       environment = started;
       reachedBeforeStart.remove(member);
     }
     if (peer != null && environment != null) {
-      Rejection removed = HandshakeValidator.removed(member);
       environment.loop().execute(() -> peer.close(removed, removed.text()));
     }
   }

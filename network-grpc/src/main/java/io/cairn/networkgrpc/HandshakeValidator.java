@@ -37,8 +37,9 @@ record HandshakeValidator(PeerIdentity self, PeerTable table, Callbacks callback
     if (!isProven(handshake.from(), key)) {
       return unproven(handshake.from());
     }
-    if (table.isForgotten(handshake.from())) {
-      return removed(handshake.from());
+    Rejection removal = table.findRemoval(handshake.from());
+    if (removal != null) {
+      return removal;
     }
     // The gate must not see a rival, because it would then take the original for an older copy.
     Peer peer = findListed(handshake.from());
@@ -82,11 +83,5 @@ record HandshakeValidator(PeerIdentity self, PeerTable table, Callbacks callback
         Refusal.OTHER_MEMBER,
         "the caller lacks the cluster's key, and is not taken for member %x: %s"
             .formatted(member, cause));
-  }
-
-  /** Creates the rejection that is sent to a removed member. */
-  static Rejection removed(long member) {
-    return new Rejection(
-        Refusal.REMOVED, "the member %x has been permanently removed".formatted(member));
   }
 }

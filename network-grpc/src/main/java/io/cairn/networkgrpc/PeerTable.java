@@ -5,9 +5,9 @@ import io.cairn.spi.environment.ThreadSafe;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
-import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class PeerTable {
   static final int UNKNOWN_MAX = 16;
 
-  private final Set<Long> forgotten = new ConcurrentSkipListSet<>();
+  private final Map<Long, Rejection> forgotten = new ConcurrentHashMap<>();
 
   /**
    * The peers that have connected but are not in the member list, oldest first. Guarded by this.
@@ -46,7 +46,12 @@ final class PeerTable {
 
   /** Whether the member was removed. */
   boolean isForgotten(long id) {
-    return forgotten.contains(id);
+    return forgotten.containsKey(id);
+  }
+
+  /** The rejection for a member that was removed; null for any other. */
+  @Nullable Rejection findRemoval(long id) {
+    return forgotten.get(id);
   }
 
   /** Returns the peer with this id, and records that it is in the member list. */
@@ -92,8 +97,8 @@ final class PeerTable {
   }
 
   /** Removes the member permanently. The caller must close the returned peer. */
-  synchronized @Nullable Peer forget(long id) {
-    forgotten.add(id);
+  synchronized @Nullable Peer forget(long id, Rejection removal) {
+    forgotten.put(id, removal);
     unknown.remove(id);
     return remove(id);
   }

@@ -159,10 +159,10 @@ final class HandshakeTest {
         TestMember two = new TestMember(2, 1).start()) {
       TestMember.connect(one, two);
 
-      one.network.forget(2);
+      one.network.forget(2, "on request");
 
       two.events.await("refused 1 REMOVED");
-      two.events.awaitPart("the member 2 has been permanently removed");
+      two.events.awaitPart("the member 2 has been permanently removed on request");
       assertThat(two.events.count("refused 1")).isEqualTo(1);
       one.send(two, Channel.CONSENSUS, "never");
       assertThat(two.events.startingWith("CONSENSUS")).isEmpty();

@@ -33,7 +33,10 @@ public record ConnectionObserver(Inbox inbox, PeerMessageReceiver peerMessageRec
 
   @Override
   public void refused(long member, PeerNetwork.Refusal refusal, String reason) {
-    if (peerMessageReceiver.believes(member, reason)) {
+    // The others may need this member's vote until they have applied its removal too.
+    boolean isOrdinaryRemoval =
+        refusal == PeerNetwork.Refusal.REMOVED && reason.contains(PeerNetwork.ON_REQUEST);
+    if (!isOrdinaryRemoval && peerMessageReceiver.believes(member, reason)) {
       inbox.report(new RaftRequests.Judged(member, refusal));
     }
   }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.consensusraft.runtime.RaftCluster.Member;
 import io.cairn.spi.consensus.ConfigurationChange;
+import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.store.Bytes;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** One member has refused another as removed, and is down. The third has not heard of that. */
@@ -18,18 +18,27 @@ final class AbstentionTest {
   private final Member refuser = cluster.leader();
   private final Member refused = cluster.follower();
 
-  @BeforeEach
-  void refuse() {
+  private void refuse(String cause) {
     cluster.world.passMillis(RaftCluster.ELECTION_MILLIS);
     refused.kill();
-    refuser.forget(refused.id);
+    refuser.forget(refused.id, cause);
     refused.start();
     cluster.world.passMillis(100);
     refuser.kill();
   }
 
   @Test
+  void memberThatWasRemovedOnRequestStillCompletesAMajority() {
+    refuse(PeerNetwork.ON_REQUEST);
+
+    cluster.world.passMillis(LONG_MILLIS);
+
+    assertThat(cluster.findLeader()).isNotNull();
+  }
+
+  @Test
   void refusedMemberCompletesNoMajorityEvenAfterAPowerCut() {
+    refuse("");
     cluster.world.passMillis(LONG_MILLIS);
     assertThat(cluster.findLeader()).isNull();
 
@@ -43,6 +52,7 @@ final class AbstentionTest {
 
   @Test
   void explainedRefusalIsForgotten() {
+    refuse("");
     refused.consensus().resume(refuser.id);
     var _ = cluster.leader();
 
@@ -54,6 +64,7 @@ final class AbstentionTest {
 
   @Test
   void forcedStartEndsTheAbstention() {
+    refuse("by a takeover");
     cluster.members.values().forEach(Member::kill);
     refused.forced =
         LongStream.rangeClosed(1, 3)

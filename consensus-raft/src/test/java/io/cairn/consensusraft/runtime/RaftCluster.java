@@ -255,8 +255,8 @@ final class RaftCluster {
     }
 
     /** Refuses another member as removed, as the kernel does. */
-    void forget(long member) {
-      Objects.requireNonNull(endpoint).forget(member);
+    void forget(long member, String cause) {
+      Objects.requireNonNull(endpoint).forget(member, cause);
     }
 
     boolean isRunning() {

@@ -10,7 +10,8 @@ import java.util.concurrent.CompletionStage;
  * An engine whose member neither votes nor acknowledges entries after a peer has refused it as
  * {@linkplain PeerNetwork.Refusal#REMOVED removed}. That peer may have {@linkplain
  * ForcibleConsensus taken over}, and the removed members must not form a second cluster. The server
- * finds out the reason. An abstention outlasts restarts, except a forced one.
+ * finds out the reason, unless the refusal already says {@link PeerNetwork#ON_REQUEST}. An
+ * abstention outlasts restarts, except a forced one.
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> Never; changes take effect later, in the order of the
  * calls.

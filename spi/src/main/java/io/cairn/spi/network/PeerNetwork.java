@@ -99,7 +99,7 @@ public interface PeerNetwork {
      * removed from the other member's cluster, by an operator or by a takeover.
      *
      * @param reason for {@link Refusal#UNWELCOME}, a string that contains the result of the other
-     *     member's {@link Gate}
+     *     member's {@link Gate}. For {@link Refusal#REMOVED}, it may contain {@link #ON_REQUEST}
      */
     void refused(long member, Refusal refusal, String reason);
   }
@@ -138,6 +138,9 @@ public interface PeerNetwork {
   /** The result of {@link #connectedNanos} for a member without a connection. */
   long DISCONNECTED = -1;
 
+  /** The cause of a removal that was no takeover. Peers match these words. */
+  String ON_REQUEST = "on request";
+
   /**
    * Sets the peer URLs of a member, replacing earlier ones. Messages to unknown members are
    * dropped. However, if an unknown member connects and is accepted, the network uses the URLs that
@@ -148,6 +151,14 @@ public interface PeerNetwork {
 
   /** Closes the connections to a removed member, and refuses that member from now on. */
   void forget(long member);
+
+  /**
+   * Like {@link #forget(long)}, and puts {@code cause} into the reason that the refused member
+   * gets. A network need not carry the cause. That member then has to {@linkplain #ask ask} for it.
+   */
+  default void forget(long member, String cause) {
+    forget(member);
+  }
 
   /** How long the connection to another member has been up, or {@link #DISCONNECTED}. */
   long connectedNanos(long member);

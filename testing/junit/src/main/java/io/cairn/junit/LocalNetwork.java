@@ -222,8 +222,8 @@ final class LocalNetwork {
         if (other != null && links.containsKey(member)) {
           lose(other);
           other.lose(this);
-          other.report(observer ->
-              observer.refused(self, PeerNetwork.Refusal.REMOVED, "the member has been removed"));
+          other.report(
+              observer -> observer.refused(self, PeerNetwork.Refusal.REMOVED, removalOf(member)));
         }
       }
     }

@@ -9,6 +9,7 @@ import io.cairn.environment.SplitMixRng;
 import io.cairn.races.RaceTest;
 import io.cairn.races.Threads;
 import io.cairn.spi.environment.Lane;
+import io.cairn.spi.network.PeerNetwork.Refusal;
 import io.cairn.spi.tls.TlsProvider;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -39,9 +40,12 @@ final class NetworkRaces {
             new SplitMixRng(1),
             Threads.LOG);
     PeerTable table = new PeerTable();
+    var removal = new Rejection(Refusal.REMOVED, "removed");
 
     together(
-        () -> table.meet(2, environment), () -> table.forget(2), () -> table.know(3, environment));
+        () -> table.meet(2, environment),
+        () -> table.forget(2, removal),
+        () -> table.know(3, environment));
 
     assertThat(table.all()).extracting(Peer::id).containsExactly(3L);
   }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ public abstract class PeerEndpoint implements PeerNetwork {
   protected long self;
   protected long incarnation;
   protected long boot;
+  private final Map<Long, String> causes = new ConcurrentHashMap<>();
   private Gate gate = (_, _, _, _) -> null;
   private Supplier<Bytes> evidence = () -> Bytes.EMPTY;
 
@@ -43,10 +45,21 @@ public abstract class PeerEndpoint implements PeerNetwork {
   /** Returns why this member refuses {@code other}, or null if it does not. */
   protected final @Nullable Rejection rejects(PeerEndpoint other) {
     if (forgotten.contains(other.self)) {
-      return new Rejection(Refusal.REMOVED, "");
+      return new Rejection(Refusal.REMOVED, removalOf(other.self));
     }
     String reason = gate.refuses(other.self, other.incarnation, other.boot, other.evidence.get());
     return reason == null ? null : new Rejection(Refusal.UNWELCOME, reason);
+  }
+
+  /** The reason with which a removed member is refused. */
+  protected final String removalOf(long member) {
+    return ("the member has been removed " + causes.getOrDefault(member, "")).strip();
+  }
+
+  @Override
+  public final void forget(long member, String cause) {
+    causes.put(member, cause);
+    forget(member);
   }
 
   @Override

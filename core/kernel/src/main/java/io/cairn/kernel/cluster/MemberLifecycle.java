@@ -55,7 +55,7 @@ public final class MemberLifecycle {
     this.network = network;
     this.joinMode = joinMode;
     KernelOptions options = context.options();
-    this.reach = new PeerAddressUpdater(network, options.memberId());
+    this.reach = new PeerAddressUpdater(network, options.memberId(), members);
     this.removalDetector = new RemovalDetector(context, this::describe, network, incarnation);
     this.attributesPublisher =
         new AttributesPublisher(

@@ -11,7 +11,7 @@ import java.util.List;
  * while the registry is empty, from the list that this member got when it joined.
  */
 @OnLane("apply")
-public record PeerAddressUpdater(PeerNetwork network, long self)
+public record PeerAddressUpdater(PeerNetwork network, long self, MemberRegistry registry)
     implements MemberRegistry.Listener {
 
   /** Passes the initial peer URLs to the network. Call this method before the registry changes. */
@@ -34,7 +34,8 @@ public record PeerAddressUpdater(PeerNetwork network, long self)
             .toList());
     for (long removed : after.removed()) {
       if (removed != self && !before.isRemoved(removed)) {
-        network.forget(removed);
+        boolean isForced = registry.forcedRemovals().containsKey(removed);
+        network.forget(removed, isForced ? "by a takeover" : PeerNetwork.ON_REQUEST);
       }
     }
   }
