@@ -119,6 +119,7 @@ final class GarbageSweeper implements MetricSource {
         }
         requests.drainPermits();
         sweep(true);
+        deleteMergedFiles();
       } while (pause(PAUSE_MILLIS));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
@@ -143,6 +144,19 @@ final class GarbageSweeper implements MetricSource {
         failures.increment();
         request(tally.table.family());
       }
+    }
+  }
+
+  /**
+   * If a lookup or a sample is the last reader of a merged file, RocksDB keeps that file until the
+   * next flush, which an idle store never has. Enabling deletions makes it look for such files.
+   */
+  private void deleteMergedFiles() {
+    try {
+      database.disableFileDeletions();
+      database.enableFileDeletions();
+    } catch (RocksDBException _) {
+      failures.increment();
     }
   }
 

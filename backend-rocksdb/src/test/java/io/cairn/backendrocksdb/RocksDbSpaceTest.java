@@ -11,7 +11,9 @@ import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.storage.Table;
 import io.cairn.spi.store.Bytes;
 import java.io.File;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,6 +118,25 @@ final class RocksDbSpaceTest {
       delete(engine, number -> number % 5 < 2);
 
       assertThat(awaitFilesBelow(before * 3 / 4)).as("peak").isLessThan(before * 5 / 4);
+    }
+  }
+
+  /** A lookup that overlaps the end of a merge leaves such a file. No test can time that. */
+  @Test
+  void mergedFileThatRocksDbHasLeftIsDeleted() throws IOException {
+    try (StorageEngine engine = open()) {
+      fill(engine, _ -> 100);
+      engine.reclaim();
+      Path merged = files().getFirst().toPath();
+      byte[] content = Files.readAllBytes(merged);
+      delete(engine, _ -> true);
+      engine.reclaim();
+      awaitFilesBelow(1);
+      Files.write(merged, content);
+
+      engine.reclaim();
+
+      awaitFilesBelow(1);
     }
   }
 
