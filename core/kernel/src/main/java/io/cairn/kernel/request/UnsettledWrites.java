@@ -24,6 +24,7 @@ public final class UnsettledWrites {
   private static final long WRITE_BYTES = 1024;
 
   // This object's lock guards these fields. The apply lane reads `isEmpty` without it.
+  // Consensus bounds the writes in flight, because it drops proposals beyond its limit.
   private final Map<Long, PendingCommand<?>> inFlight = new HashMap<>();
   private final SequencedMap<Long, PendingCommand<?>> timedOut = new LinkedHashMap<>();
   private long timedOutBytes;
