@@ -124,7 +124,8 @@ public final class AvailabilityMonitor {
     stride = probes || symptoms.isWaiting() ? 1 : ELECTION / 2;
     tickLater();
 
-    publish(before, symptoms.decide(before, peers, redirects && hasPeers));
+    boolean isRemoved = hasPeers && !voters.contains(member.memberId()) && !member.isLearner();
+    publish(before, symptoms.decide(before, peers, redirects && hasPeers), isRemoved);
     succession.tick(leadership);
     isPrompt = probes && symptoms.servesPromptly();
     offersToLead = succession.offersToLead();
@@ -132,12 +133,12 @@ public final class AvailabilityMonitor {
     context.barrier().detour(needsDetour ? confirmation::readIndex : null);
   }
 
-  private void publish(Availability before, Availability next) {
+  private void publish(Availability before, Availability next, boolean isRemoved) {
     if (ticks++ % RECENT_TICKS == 0) {
       recentRevision = nextRecentRevision;
       nextRecentRevision = context.statePublisher().state().revision();
     }
-    report.update(next, peers.isAlone());
+    report.update(next, peers.isAlone(), isRemoved);
     if (!next.equals(before)) {
       member.availability(next);
       if (before.isServing() && !next.isServing()) {

@@ -40,6 +40,11 @@ final class AvailabilityReport implements HealthCheck {
           "Check that the others run, the network between them, and their processor load. "
               + Takeover.ADVICE
               + ".");
+  private static final Problem REMOVED =
+      new Problem(
+          FAILURE,
+          "This member cannot serve, because it has been removed from its cluster.",
+          "Wait until it has stopped by itself.");
 
   private final EventLog log;
   private final LazyLane logLane;
@@ -58,12 +63,12 @@ final class AvailabilityReport implements HealthCheck {
     return problems;
   }
 
-  void update(Availability availability, boolean isAlone) {
+  void update(Availability availability, boolean isAlone, boolean isRemoved) {
     List<Problem> next =
         switch (availability.state()) {
           case SERVING -> availability.renews() ? List.of() : List.of(NO_RENEWALS);
           case BEHIND -> List.of(BEHIND);
-          case UNAVAILABLE -> List.of(isAlone ? CUT_OFF : STUCK);
+          case UNAVAILABLE -> List.of(isRemoved ? REMOVED : isAlone ? CUT_OFF : STUCK);
         };
     if (next.isEmpty() && !problems.isEmpty()) {
       log(Level.INFO, "this member serves all clients again");

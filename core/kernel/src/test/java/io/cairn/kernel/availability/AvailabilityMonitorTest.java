@@ -37,6 +37,19 @@ final class AvailabilityMonitorTest {
   }
 
   @Test
+  void removedMemberDoesNotAdviseATakeover() {
+    member.remove();
+    member.delayLog(60_000);
+
+    assertThat(member.after(1_200).state()).isEqualTo(State.UNAVAILABLE);
+    assertThat(member.check.problems())
+        .singleElement()
+        .asString()
+        .contains("has been removed")
+        .doesNotContain("--force-new-cluster");
+  }
+
+  @Test
   void memberWaitsWhileAMajorityRespondsAndIsNoBetterOff() {
     member.reports.put(3L, NO_BETTER);
     member.follow(TERM, 0);

@@ -65,6 +65,11 @@ public final class MonitoredMember {
     world.follow(term, leader);
   }
 
+  /** Applies this member's own removal. */
+  public void remove() {
+    world.configuration = new Configuration(List.of(2L, 3L), List.of());
+  }
+
   /** Sets how long a read index takes, whose messages queue behind log entries. */
   public void delayLog(long millis) {
     world.readIndexMillis = millis;
