@@ -71,7 +71,7 @@ public final class StartRefusal extends IllegalStateException {
   }
 
   /** Whether {@code failure} or one of its causes reports a lost log. */
-  static boolean isLogLost(Throwable failure) {
+  public static boolean isLogLost(Throwable failure) {
     return failure instanceof MemberDirectory.IdentityLost
         || (failure instanceof StartRefusal refusal && refusal.isLogLost)
         || (failure instanceof ConsensusException consensus && consensus.isLogLost())

@@ -125,7 +125,9 @@ final class FileVolume implements Volume {
     refuseEtcdFiles();
     String found;
     if (Files.isSymbolicLink(link)) {
-      found = "'%s' has no log files; is its disk mounted?".formatted(Files.readSymbolicLink(link));
+      found =
+          "'%s' has no log files; is its disk mounted? If the files have moved, make '%s' a symbolic link to their directory."
+              .formatted(Files.readSymbolicLink(link), link);
     } else if (wanted.isPresent() && !isLink(wanted.get())) {
       found =
           ("'%s' has no log files; if the files are in --wal-dir=%s, replace the first"
@@ -135,9 +137,13 @@ final class FileVolume implements Volume {
       found = "'%s' has no log files.".formatted(link);
     }
     // The log may still be intact: its disk may be unmounted, or the link to its directory may be
-    // missing.
+    // missing or outdated.
+    Optional<Path> other = wanted.filter(path -> !isLink(path));
     boolean mayBeElsewhere =
-        isLogLinked() ? !Files.isDirectory(link) : wanted.isPresent() && !isLink(wanted.get());
+        isLogLinked()
+            ? !Files.isDirectory(link)
+                || (other.filter(Files::isDirectory).isPresent() && hasSegments(other.get()))
+            : other.isPresent();
     return StartRefusal.missingLog(found, !mayBeElsewhere);
   }
 

@@ -66,6 +66,18 @@ final class FileVolumeTest {
   }
 
   @Test
+  void logThatWasMovedWithoutItsLinkIsNotTakenForLost() throws Exception {
+    prepare(Optional.of(target));
+    Path moved = Files.createDirectory(scratch.resolve("moved"));
+    var _ = Files.createFile(moved.resolve("1.wal"));
+
+    StartRefusal refusal = volume(Optional.of(moved)).missingLog();
+
+    assertThat(refusal).hasMessageContaining("make '" + link + "' a symbolic link");
+    assertThat(StartRefusal.isLogLost(refusal)).isFalse();
+  }
+
+  @Test
   void logThatLiesElsewhereIsNotLeftBehind() throws Exception {
     Files.createDirectory(link);
 
