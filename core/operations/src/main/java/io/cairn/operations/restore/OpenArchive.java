@@ -107,7 +107,7 @@ public final class OpenArchive implements AutoCloseable {
     List<Timeline> all = timelines();
     if (all.size() > 1) {
       throw new ToolException(
-          "several clusters have written to this archive%s; choose one of %s with --timeline ('cairnutl archive list' shows their times)"
+          "several clusters have written to this archive%s; choose one of %s with --timeline, or for a server with --initial-restore-options timeline=NAME ('cairnutl archive list' shows their times)"
               .formatted(
                   options.timeline().isEmpty() ? "" : " at the same time, so none is the newest",
                   all.stream().map(Timeline::name).toList()));

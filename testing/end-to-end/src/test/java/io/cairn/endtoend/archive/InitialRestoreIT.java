@@ -69,6 +69,8 @@ final class InitialRestoreIT {
     assertThat(replaceValue("later", "a", archive, FROM_ARCHIVE, second)).isEqualTo("second");
     assertThatThrownBy(() -> start("b", archive, FROM_ARCHIVE, second))
         .hasMessageContaining("--initial-restore-id");
+    assertThatThrownBy(() -> start("c", archive, FROM_ARCHIVE))
+        .hasMessageContaining("--initial-restore-options timeline=NAME");
     assertThat(
             replaceValue(
                 "last", "b", archive, FROM_ARCHIVE, "--initial-restore-options=timeline=newest"))
