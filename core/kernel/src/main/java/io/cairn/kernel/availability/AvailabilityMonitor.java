@@ -124,7 +124,9 @@ public final class AvailabilityMonitor {
     stride = probes || symptoms.isWaiting() ? 1 : ELECTION / 2;
     tickLater();
 
-    boolean isRemoved = hasPeers && !voters.contains(member.memberId()) && !member.isLearner();
+    long self = member.memberId();
+    boolean isRemoved =
+        hasPeers && !voters.contains(self) && !status.configuration().isLearner(self);
     publish(before, symptoms.decide(before, peers, redirects && hasPeers), isRemoved);
     succession.tick(leadership);
     isPrompt = probes && symptoms.servesPromptly();
